@@ -22,12 +22,12 @@ func AllowedHosts(ctx context.Context, e Engine, mount string) []string {
 	return config.Hosts
 }
 
-// An addressLikelihood says whether a column or key can hold the address of the site that a login belongs to.
+// An addressLikelihood says how likely a column or key is, judging by its label, to hold the address of the site that a login belongs to.
 type addressLikelihood int
 
 const (
-	addressRuledOut        addressLikelihood = iota // a note, or the address of something else, such as a runbook
-	addressPossible                                 // the label says nothing, so the value must be an address and nothing else
+	addressRuledOut        addressLikelihood = iota // the label is that of a note, of another field, or of an unrelated link
+	addressPossible                                 // the label gives no hint, so an address counts only at the start of the value
 	addressLikely                                   // the label mentions an address, as in DB_HOST
 	addressCertain                                  // the label means the login's address, as in URL
 	addressCertainInExport                          // a password manager's address column, in which even a single word is a host
@@ -53,7 +53,8 @@ func splitLabelWords(label string) string {
 	return strings.ToLower(wordStart.ReplaceAllString(label, "$1 $2"))
 }
 
-// addressLikelihoodOf returns the role of a column or key. The field is the one that is read from it, or "" if it is ignored.
+// addressLikelihoodOf returns how likely the column or key with the given label is to hold the login's address. The field argument is the
+// field that is read from that column or key, or "" if there is none.
 func addressLikelihoodOf(label, field string) addressLikelihood {
 	switch {
 	case !slices.Contains([]string{"", fieldName, fieldOwner, fieldDescription}, field):
@@ -77,9 +78,9 @@ type site struct {
 	host, port string // the port is empty unless the address has one
 }
 
-// parseSite parses an address with or without a scheme. It returns false for a mail address, and for text that is no address in a cell
-// of the given role.
-func parseSite(text string, r addressLikelihood) (site, bool) {
+// parseSite parses an address with or without a scheme. It returns false for a mail address, and for text that does not look enough like an
+// address for a cell with the given likelihood.
+func parseSite(text string, likelihood addressLikelihood) (site, bool) {
 	isJDBC := strings.HasPrefix(text, "jdbc:")
 	_, authority, hasScheme := strings.Cut(text, "://")
 	if !hasScheme {
@@ -100,15 +101,15 @@ func parseSite(text string, r addressLikelihood) (site, bool) {
 	u := url.URL{Host: strings.ToLower(authority)}
 	s := site{text: text, host: strings.TrimSuffix(u.Hostname(), "."), port: u.Port()}
 
-	// The less the cell's label says, the more the text has to look like an address.
+	// The less likely the cell is to hold an address, the more the text has to look like one.
 	switch {
 	case strings.HasPrefix(text, "otpauth:"):
 		return s, false
 	case isJDBC:
 		return s, true
-	case hasScheme, r == addressCertainInExport:
+	case hasScheme, likelihood == addressCertainInExport:
 		return s, foldLabel(s.host) != ""
-	case r == addressPossible:
+	case likelihood == addressPossible:
 		return s, hostName.MatchString(s.host) && webHost.MatchString(s.host)
 	}
 
@@ -117,15 +118,15 @@ func parseSite(text string, r addressLikelihood) (site, bool) {
 }
 
 // findSites returns the addresses in a cell. Bitwarden and 1Password put several into one.
-func findSites(text string, r addressLikelihood) (found []site) {
-	if r == addressRuledOut {
+func findSites(text string, likelihood addressLikelihood) (found []site) {
+	if likelihood == addressRuledOut {
 		return nil
 	}
 
 	for _, word := range strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(`,;| "<>()`, r) || isInvisible(r) }) {
-		if s, ok := parseSite(word, r); ok {
+		if s, ok := parseSite(word, likelihood); ok {
 			found = append(found, s)
-		} else if r == addressPossible && len(found) == 0 { // a sentence that mentions an address
+		} else if likelihood == addressPossible && len(found) == 0 { // the cell is prose, so ignore any address later in it
 			return nil
 		}
 	}
@@ -138,24 +139,25 @@ func (s site) matchesURL(serverURL string) bool {
 	return ok && s.host == pod.host && (s.port == "" || s.port == pod.port || (s.port == "443" && pod.port == ""))
 }
 
-// resemblesPod reports whether s has the host name of a Fusion pod. A pod's sign-in page has a similar one.
+// resemblesPod reports whether s has the host name of a Fusion pod. It excludes the similar host of a pod's sign-in page, which begins with
+// "login-".
 func (s site) resemblesPod() bool {
 	return strings.HasSuffix(s.host, ".oraclecloud.com") && strings.Contains(s.host, ".fa.") && !strings.HasPrefix(s.host, "login-")
 }
 
-// defaultURL returns the pod of --set server_url, or "".
+// defaultURL returns the pod's base URL from the flag --set server_url, or "" if that flag is not given.
 func (o Options) defaultURL() string {
-	address, _ := parseURL(trim(o.Set[fieldURL])) // validate has reported any error
+	address, _ := parseURL(trim(o.Set[fieldURL])) // Options.validate has already rejected an invalid URL
 	return address
 }
 
-// isOtherSite reports whether s is neither the host of --set server_url nor recognizable as a pod.
+// isOtherSite reports whether the host of s differs from the host given with --set server_url, and does not look like a Fusion pod either.
 func (o Options) isOtherSite(s site) bool {
 	return !site{host: s.host}.matchesURL(o.defaultURL()) && !s.resemblesPod()
 }
 
-// chooseAddress returns the pod among the addresses of a server_url cell. It prefers the pod of --set, and then a host that the mount
-// allows. The ambiguous result is true if another allowed host was as good as the chosen one.
+// chooseAddress picks the pod's address from a server_url cell, which may hold several addresses. It prefers the pod given with --set
+// server_url, and then a host that the mount allows. The ambiguous result is true if another allowed host was as good as the chosen one.
 func (o Options) chooseAddress(c cell) (address string, ambiguous bool) {
 	found := findSites(c.text, max(c.addressLikelihood, addressCertain)) // a cell that is read as server_url holds addresses, whatever its label
 	pod := o.defaultURL()
@@ -174,7 +176,7 @@ func (o Options) chooseAddress(c cell) (address string, ambiguous bool) {
 		return err == nil
 	}
 
-	// Each preference narrows the choice, unless no address meets it.
+	// Apply the filters in order of priority, but skip a filter that would leave no address.
 	for _, better := range []func(site) bool{isAllowed, isValid, site.resemblesPod} {
 		if slices.ContainsFunc(found, better) {
 			found = slices.DeleteFunc(found, func(s site) bool { return !better(s) })
@@ -188,8 +190,8 @@ func (o Options) chooseAddress(c cell) (address string, ambiguous bool) {
 
 func (s site) hostPort() string { return strings.TrimSuffix(net.JoinHostPort(s.host, s.port), ":") }
 
-// checkSite returns an error if the record says that its login belongs to another site than the pod at serverURL. It also reports whether
-// a cell names that pod. If one does, only a column that means the login's address can contradict it.
+// checkSite returns an error if a cell of the record has the address of a site other than the pod at serverURL. It also reports whether any
+// cell names that pod. In that case, another site's address is an error only under a label that means the login's address, such as URL.
 func (r record) checkSite(serverURL string) (namesPod bool, err error) {
 	namesPod = hasText(r.fields[fieldURL].text)
 	var other cell
@@ -213,8 +215,9 @@ func otherSiteError(where string) error {
 		"correct or remove that address", where)
 }
 
-// skipOtherSites protects the logins of a password manager that --set server_url does not describe. If the export has logins of other
-// sites, a login without an address may belong to any site. And a mount that allows every host would send each login to its own site.
+// skipOtherSites keeps the passwords of other sites in a password manager's export from being sent. It acts only if --set server_url is
+// given and the export has logins of other sites. It then skips each login without an address, which may belong to any site. If the mount
+// allows every host, it also skips each login whose address is not recognized as a pod, because the engine would send the password there.
 func (o Options) skipOtherSites(users []User) {
 	isOther := func(u User) bool { return u.otherSite || u.addressUnrecognized }
 	if o.defaultURL() == "" || !slices.ContainsFunc(users, isOther) {

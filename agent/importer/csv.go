@@ -28,11 +28,11 @@ type sheet struct {
 	scanner
 	header          []string
 	format          format
-	columnsByField  map[string][]int // by field
-	rowsAboveHeader [][]string       // the rows before the header
+	columnsByField  map[string][]int
+	rowsAboveHeader [][]string
 
 	fieldsByColumn     []string            // the field that is read from each column, or ""
-	addressLikelihoods []addressLikelihood // of each column
+	addressLikelihoods []addressLikelihood // by column index
 	cyberArkColumns    map[string][]int    // the columns "port" and "secrettype" of CyberArk
 
 	suspectRows suspectRowRange
@@ -109,7 +109,8 @@ func (s *sheet) hasBetterHeader(other *sheet) bool {
 	if s.hasLogin() != other.hasLogin() {
 		return s.hasLogin()
 	}
-	if len(other.columnsByField) == 0 && s.hasClientSecret() { // no field matches such a header, but checkHeader has advice for it
+	// A row with a client secret column beats a row that matches no field, so that checkHeader can explain how to store client secrets.
+	if len(other.columnsByField) == 0 && s.hasClientSecret() {
 		return true
 	}
 	return len(s.columnsByField) > len(other.columnsByField)
@@ -121,8 +122,8 @@ func isPadded(line, separator string) bool {
 	return strings.Count(line, separator) == strings.Count(line, separator+" ")
 }
 
-// quotedOffsetPredicate returns a function that reports whether the line at an offset continues a quoted cell, with any of the separators. Such a
-// line is no header, even if it looks like one with another separator.
+// quotedOffsetPredicate returns a function that reports whether the line at an offset continues a quoted cell, with any of the separators.
+// Such a line is no header, even if it looks like one with another separator.
 func quotedOffsetPredicate(text string, separators []string) func(offset int) bool {
 	var rows [][2]int
 	for _, separator := range separators {
@@ -149,7 +150,8 @@ func (s *sheet) hasClientSecret() bool {
 func (s *sheet) checkHeader(o Options) error {
 	given := func(field string) bool { return s.has(field) || o.Set[field] != "" }
 
-	// The errors below would lead people to map a client secret to the password, which is sent to the pod.
+	// Report client secrets first. The errors below advise --map password=COLUMN, which would lead people to import a client secret as a
+	// password, and so send it to the pod.
 	hasUsers := s.has(fieldUsername) && (s.has(fieldPassword) || given(fieldSigner))
 	if !hasUsers && s.hasClientSecret() {
 		return fmt.Errorf("the header in row %d has client secrets, which import does not take: store each with "+
@@ -171,7 +173,7 @@ func (s *sheet) checkHeader(o Options) error {
 			return fmt.Errorf("row %d: %s and %s could both be %s: rename one, or choose with --map %[4]s=COLUMN",
 				s.row, columnName(columns[0]), columnName(columns[1]), f.name)
 		case len(columns) > 0:
-			// The cases below are for a field without a column.
+			// The field has a column. The remaining cases handle a field without one.
 		case o.Map[f.name] != "":
 			return fmt.Errorf("the header in row %d lacks the column that --map names for %s: check its spelling", s.row, f.name)
 		case f.name == fieldURL && !given(fieldURL):
@@ -203,7 +205,7 @@ func (s *sheet) classifyColumns() {
 				s.addressLikelihoods[i] = addressCertainInExport
 			}
 		}
-		for _, i := range indexesOf(s.header, "note notes comments extra") { // people keep a login's address there
+		for _, i := range indexesOf(s.header, "note notes comments extra") { // people keep a login's address in its notes
 			s.addressLikelihoods[i] = addressPossible
 		}
 	}
@@ -240,7 +242,7 @@ func (s *sheet) readRows(o Options) (Source, error) {
 			return Source{}, errTooManyEntries
 		}
 
-		// Unbalanced quotes put the following rows in doubt too.
+		// A cell with unbalanced quotes may extend over the following rows, so those rows fail too.
 		where := fmt.Sprintf("row %d", s.row)
 		err := cmp.Or(s.suspectRows.errorIfContains(s.row), s.checkShape(cells, brokenCell, width))
 		if brokenCell >= 0 {
@@ -292,8 +294,8 @@ func (s *sheet) reportUserlessRow(source *Source, where string, cells []string) 
 	source.Users = append(source.Users, User{Where: where, Err: err})
 }
 
-// expectedCellCount returns the expected number of cells in a row, which is normally the header's width. If trailing separators make every row
-// wider than the header, expectedCellCount returns the width of the shortest row.
+// expectedCellCount returns the expected number of cells in a row, which is normally the header's width. If trailing separators make every
+// row wider than the header, it returns the width of the shortest row.
 func (s *sheet) expectedCellCount() int {
 	width := maxColumns
 	for ahead := s.scanner; ahead.unreadText != "" && width > len(s.header); {
@@ -340,7 +342,8 @@ func (s *sheet) isDecoration(cells []string) bool {
 	return isBlank(fieldUsername) && isBlank(fieldURL) && !hasText(s.value(cells, fieldPassword))
 }
 
-// checkShape returns an error if the cells of a row do not line up with the header.
+// checkShape returns an error if the cells of a row do not line up with the header. The broken argument is the index of a cell with
+// unbalanced quotes, or -1, and width is the expected number of cells.
 func (s *sheet) checkShape(cells []string, broken, width int) error {
 	if broken >= 0 {
 		return fmt.Errorf("%s: the quotes do not match: enclose the value in quotes, and double each quote inside it", columnName(broken))

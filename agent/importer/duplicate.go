@@ -11,7 +11,7 @@ import (
 // A sourceLogin is a user name with its password, as a row gives them. The row may have any number of mistakes.
 type sourceLogin struct {
 	usernameField string         // the field of the user name
-	username      secret.Value   // in the form used for comparison
+	username      secret.Value   // normalized, so that spellings of the same name are equal
 	pod           secret.Value   // the host and port, or "" if the row does not show them
 	passwords     []secret.Value // one password, or every cell if the row's cells may be shifted
 }
@@ -20,7 +20,8 @@ func newSourceLogin(field, username, pod string, passwords ...secret.Value) sour
 	return sourceLogin{field, secret.New(string(account.IDOf(normalizeUsername(username), ""))), secret.New(pod), passwords}
 }
 
-// contradicts reports whether m gives the account of other, which has one password, a different password.
+// contradicts reports whether m may be for the same pod as other, but lacks the password of other. Both must have the same user name, and
+// other must have exactly one password.
 func (m sourceLogin) contradicts(other sourceLogin) bool {
 	password := other.passwords[0].Reveal()
 	samePod := m.pod.Reveal() == "" || m.pod.Reveal() == other.pod.Reveal()
@@ -56,7 +57,7 @@ func markContradictions(users []User) {
 		where string
 	}
 
-	// Collect each user name and password that a row gives. A login for another website says nothing about the account in Oracle.
+	// Collect each user name and password that a row gives. Skip logins of other websites, whose passwords are unrelated to Oracle's.
 	byUsername := map[string][]mentionAt{}
 	for _, u := range users {
 		if u.otherSite {
@@ -67,7 +68,7 @@ func markContradictions(users []User) {
 		}
 	}
 
-	// A user keeps its first error, and so a skipped login gets none here.
+	// Mark the contradicted users. A user that has already failed or been skipped keeps its error.
 	for i := range users {
 		u := &users[i]
 		for _, m := range u.sourceLogins {

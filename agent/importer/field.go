@@ -42,7 +42,7 @@ const (
 // A field is a value that an import can set.
 type field struct {
 	name    string
-	aliases string // other accepted labels, normalized by fold and separated by spaces
+	aliases string // other accepted labels, normalized by foldLabel and separated by spaces
 	parse   func(string) (string, error)
 }
 
@@ -96,8 +96,8 @@ func (o Options) matchLabels(labels []string) map[string][]int {
 		found[name] = indexes[foldLabel(label)]
 	}
 
-	// A mapped label is not available to the fields without a mapping. It is removed in a loop of its own, because several fields may be
-	// mapped to the same label.
+	// A label that --map assigns to a field must not also match another field by name or alias. Such labels are deleted only after the loop
+	// above, because --map may assign one label to several fields.
 	for _, label := range o.Map {
 		delete(indexes, foldLabel(label))
 	}
@@ -145,7 +145,7 @@ func (o Options) validate() error {
 		return errors.New("--date-order must be dmy, mdy or ymd")
 	}
 
-	// The template is tried with parts that are valid themselves.
+	// Expand the template with valid placeholder values, so that only its own text can make the name invalid.
 	if part := secret.New("a"); !engine.ValidName(nameParts{part, part, part}.expand(o.NameTemplate)) {
 		return errors.New(`--name must consist of {name}, {username}, {pod}, letters, digits, "_", "-" and "."`)
 	}

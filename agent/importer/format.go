@@ -7,8 +7,9 @@ import (
 	"strings"
 )
 
-// A format is the CSV layout of a password manager, or plainSheet. Its lists hold labels that are normalized by fold and separated by
-// spaces. They omit labels that the fields accept in any file.
+// A format is the CSV layout of a password manager's export, or of an ordinary spreadsheet. Each string of labels is a list of column
+// headings, normalized by foldLabel and separated by spaces. The lists for addresses, user names and passwords omit the headings that are
+// accepted in every file.
 type format struct {
 	name              string
 	identifyingLabels []string // the format applies if the header has all labels of one of these lists
@@ -82,7 +83,8 @@ func exportFormats() []format {
 
 func (f format) isPasswordManager() bool { return f.name != plainSheet }
 
-// matchLabels is like Options.matchLabels, but also knows the labels of the format. In an export, several columns may hold the server_url.
+// matchLabels returns the indexes of the columns of each field. It adds the columns with the format's own labels to those that
+// Options.matchLabels finds. In a password manager's export, several columns may hold the server_url.
 func (f format) matchLabels(header []string, o Options) map[string][]int {
 	columns := o.matchLabels(header)
 	used := slices.Concat(slices.Collect(maps.Values(columns))...)
@@ -101,13 +103,14 @@ func (f format) matchLabels(header []string, o Options) map[string][]int {
 	return columns
 }
 
-// labelsApplyTo reports whether the format's labels count for a field, for which Options.matchLabels has found the given columns.
+// labelsApplyTo reports whether the format's own labels should be used to find columns for a field. The found argument holds the columns
+// that Options.matchLabels has already found for that field.
 func (f format) labelsApplyTo(field string, header []string, found []int, o Options) bool {
 	_, mapped := o.Map[field]
 	switch {
 	case mapped:
 		return false
-	case field == fieldURL && f.isPasswordManager(): // every address column counts, unless one is named server_url
+	case field == fieldURL && f.isPasswordManager(): // read all address columns, unless one is named server_url
 		return len(found) == 0 || foldLabel(header[found[0]]) != foldLabel(fieldURL)
 	case field == fieldURL: // in a plain sheet, "Address" may mean something else
 		return len(found) == 0 && o.Set[fieldURL] == ""
@@ -115,7 +118,7 @@ func (f format) labelsApplyTo(field string, header []string, found []int, o Opti
 	return len(found) == 0
 }
 
-// indexesOf returns the indexes of the columns that have one of the labels, which are normalized by fold and separated by spaces.
+// indexesOf returns the indexes of the columns that have one of the labels, which are normalized by foldLabel and separated by spaces.
 func indexesOf(header []string, labels string) (indexes []int) {
 	wanted := strings.Fields(labels)
 	for i, label := range header {
@@ -126,8 +129,8 @@ func indexesOf(header []string, labels string) (indexes []int) {
 	return indexes
 }
 
-// isPlaceholder reports whether the password manager writes text in place of an empty value. LastPass gives its secure notes and
-// folders such addresses.
+// isPlaceholder reports whether text is what the password manager writes in place of an empty value. For example, LastPass writes dummy
+// addresses for its secure notes and folders.
 func (f format) isPlaceholder(text string) bool {
 	switch f.name {
 	case lastPass:

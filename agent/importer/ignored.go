@@ -13,8 +13,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// warnOfUnstoredValues returns a result that warns of the values in which a stored user differs from the source. An import does not store them,
-// because the source may be older than a change in Vault.
+// warnOfUnstoredValues returns a result that warns of the values in the source that differ from those of the stored integration. An import
+// does not store them, because the source may be older than a change in Vault.
 func (t *target) warnOfUnstoredValues(ctx context.Context, u User, s estate.Status) fleet.Result {
 	result := fleet.Result{Outcome: fleet.Unchanged}
 	if u.hasOtherPasswordDate(s) {
@@ -47,8 +47,9 @@ func (t *target) warnOfUnstoredValues(ctx context.Context, u User, s estate.Stat
 	return result
 }
 
-// hasOtherPasswordDate reports whether the source dates the stored password differently, and neither the engine nor a directory knows better.
-// For a refused password, the date belongs to the one that the source offers in its place.
+// hasOtherPasswordDate reports whether the source has a different password_set_time for the current account than the integration. It
+// returns false if the stored date came from the engine or a directory, which are more reliable. It also returns false if Oracle refuses
+// the stored password, because the source's date then belongs to the replacement.
 func (u User) hasOtherPasswordDate(s estate.Status) bool {
 	isCurrent := u.passwordField(account.IDOf(s.Username, s.ServerURL)) == fieldPassword
 	known := s.PasswordSetSource == account.DateFromEngine || s.PasswordSetSource == account.DateFromDirectory

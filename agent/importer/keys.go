@@ -58,7 +58,7 @@ func leaves(path, label string, value any, depth int) (found []leaf) {
 }
 
 // addressCells returns the values of a key as cells that may hold an address. The items of a list become one cell. A nested value may
-// describe something else than the secret's login, so it cannot contradict a server_url.
+// describe something other than the secret's login, so it is at most addressLikely, which is too low to contradict a server_url.
 func addressCells(key, field string, values []leaf) (cells []cell) {
 	for len(values) > 0 {
 		first := values[0]
@@ -128,12 +128,13 @@ func holdsUserAndPassword(v leaf) bool {
 	return isUsername && input.ResemblesPassword(v.text) && !usernameKey.MatchString(label) && !secretKey.MatchString(label)
 }
 
-// containLogin reports whether the keys amount to a login. With a signer, a user name is enough.
+// containLogin reports whether the keys seem to hold a login: a password, a value with both user name and password, or a user name with a
+// possible password. With a signer, a user name is enough.
 func (k loginKeys) containLogin(hasSigner bool) bool {
 	return len(k.passwords)+len(k.embeddedLogins) > 0 || (len(k.usernames) > 0 && (hasSigner || len(k.possiblePasswords) > 0))
 }
 
-// importAdvice names the keys, and says how to import them from the secret with the given data.
+// importAdvice returns a message that names the keys of the login, and says how to import it. The data argument is the secret's content.
 func (k loginKeys) importAdvice(data map[string]any) string {
 	if len(k.passwords) == 0 {
 		k.passwords = k.possiblePasswords

@@ -166,7 +166,8 @@ func (r *kvReader) read(ctx context.Context, name string) (map[string]any, error
 	return data, nil
 }
 
-// recordOrReturnError records a request that Vault refused as a User with Err set, and returns nil so the import continues. It returns other errors.
+// recordOrReturnError records a request that Vault refused as a User with Err set, and returns nil so that the import continues. It returns
+// any other error, such as an outage of Vault.
 func (r *kvReader) recordOrReturnError(name, action string, err error) error {
 	if vaultauth.AsOutage(err) != nil || !errors.As(err, new(*api.ResponseError)) {
 		return kvError(action, err)
@@ -246,7 +247,8 @@ func (r *kvReader) addSecret(name, defaultName string, data map[string]any) {
 	r.source.Users = append(r.source.Users, user)
 }
 
-// cellsOf returns a secret's cell for each field that matches a key. After a mistake it returns the cells too, with the last error.
+// cellsOf returns a secret's cell for each field that matches a key. If a value is not text, or several keys match one field, it still
+// returns all cells, together with the last such error.
 func (r *kvReader) cellsOf(data map[string]any, keys []string, matches map[string][]int) (cells map[string]cell, err error) {
 	cells = map[string]cell{}
 	for _, field := range slices.Sorted(maps.Keys(matches)) {

@@ -57,7 +57,7 @@ func transliterate(text string) string {
 	return latinLetters.Replace(withoutAccents(spelled.String()))
 }
 
-// hasNonLatinLetters reports whether text has a letter that cannot be spelled in a name.
+// hasNonLatinLetters reports whether text has a letter or digit that transliterate cannot spell in ASCII, or an invalid character.
 func hasNonLatinLetters(text string) bool {
 	return strings.ContainsFunc(transliterate(text), func(r rune) bool {
 		return (r >= utf8.RuneSelf && isLetterOrDigit(r)) || r == utf8.RuneError
@@ -96,8 +96,8 @@ func (o Options) usesTitle() bool {
 	return o.NameTemplate == "" || strings.Contains(o.NameTemplate, "{name}")
 }
 
-// setName replaces the title in the user's name field with the name of the integration. Without a title it uses the KV path, and then
-// the user name.
+// setName replaces the title in the user's name field, which is the name as the source spells it, with the name of the integration. Without
+// a title it derives the name from the KV path, or else from the user name.
 func (o Options) setName(u *User, path string) {
 	title := u.integrationName()
 	username := u.get(fieldUsername)
@@ -135,7 +135,7 @@ func (o Options) setName(u *User, path string) {
 // A nameAllocator gives each name to the first new user that claims it. Users that are refused or already stored claim none.
 type nameAllocator struct {
 	users             []User
-	claimantsByName   map[string]string // the position of the user, by name in lower case
+	claimantsByName   map[string]string // the row or KV path of the user that claimed each name, by name in lower case
 	userCountsByName  map[string]int    // the number of users that want a name, by name in lower case
 	storedNames       map[string]string // the names of the stored integrations, by name in lower case
 	missingFromSource map[string]bool   // for each stored integration, whether its user is missing from the source
@@ -176,7 +176,9 @@ func (l *nameAllocator) claim(u User) error {
 		return u.errorf(fieldURL, "is not among the mount's allowed_hosts: if it is a pod, ask an administrator to write the whole list with it")
 	case u.nameErr != nil:
 		return u.nameErr
-	case exists, l.missingFromSource[u.untransliteratedName.Reveal()]: // an older agent may have stored this row, whose user or pod has been replaced since
+	case exists, l.missingFromSource[u.untransliteratedName.Reveal()]:
+		// The name without transliteration counts too. An older agent may have imported this row under that name, and the integration's
+		// user or pod may have been replaced since.
 		return l.errTaken(u)
 	case l.storedNames[key] != "":
 		return u.errorf(fieldName, "differs only in letter case from that of the integration %s: %s", l.storedNames[key], l.uniqueNameAdvice())
@@ -193,7 +195,7 @@ func (l *nameAllocator) hasDuplicateName(u User) bool {
 	return l.userCountsByName[strings.ToLower(u.integrationName())] > 1
 }
 
-// release undoes a claim.
+// release frees the name that u has claimed, so that a later user can have it.
 func (l *nameAllocator) release(u User) {
 	delete(l.claimantsByName, strings.ToLower(u.integrationName()))
 }
@@ -204,7 +206,8 @@ func (l *nameAllocator) errTaken(u User) error {
 		"if the pod moved, correct server_url, or else %s", l.uniqueNameAdvice())
 }
 
-// adviseTemplate returns advice with the first template that gives every user another name.
+// adviseTemplate returns advice on how to make the names unique. It suggests the first --name template that gives every user a distinct
+// name, or else naming the user by hand.
 func (l *nameAllocator) adviseTemplate() string {
 	for _, template := range []string{"{username}", "{pod}-{username}", "{name}-{username}"} {
 		seen := map[string]bool{}

@@ -18,7 +18,8 @@ func (s *sheet) readUser(o Options, where string, cells []string) User {
 	var warnings []string
 	var err error
 
-	// Two stray quotes make one valid cell of several rows. Its text must not be stored, because it holds passwords.
+	// Two stray quotes can merge several rows into one well-formed cell. Such a cell must not be stored, because it holds the passwords of
+	// those rows.
 	for i, text := range cells[:min(len(cells), len(s.header))] {
 		if !s.cellContainsRow(text, i) {
 			if s.fieldsByColumn[i] == "" && mentionsLogin(text) {
@@ -53,7 +54,7 @@ func (s *sheet) readUser(o Options, where string, cells []string) User {
 	return u
 }
 
-// newRecord sorts the cells of a row into the fields, and the other cells that may hold an address.
+// newRecord returns the record for a row: the cell of each field, and the other cells that may hold an address.
 func (s *sheet) newRecord(where string, cells []string) record {
 	r := record{where: where, fields: map[string]cell{}}
 	for field, columns := range s.columnsByField {
@@ -89,7 +90,8 @@ func (s *sheet) newRecord(where string, cells []string) record {
 	return r
 }
 
-// newFailedUser returns a failed user for a row that cannot be read with certainty. The row still counts as a duplicate of the users it names.
+// newFailedUser returns a User with Err set, for a row that cannot be read with certainty. It keeps the logins that the row may hold, so
+// that another row with a different password for the same account fails too.
 func (s *sheet) newFailedUser(o Options, where string, cells []string, err error) User {
 	read := o.newUser(s.newRecord(where, cells))
 	u := User{Where: where, Err: err, sourceLogins: read.sourceLogins, otherSite: read.otherSite}
@@ -97,7 +99,8 @@ func (s *sheet) newFailedUser(o Options, where string, cells []string, err error
 		return u
 	}
 
-	// The cells may be shifted, so a later one may be the user name, and any may be the password or the address.
+	// The row has too many cells, so they may be shifted to the right. The user name may be in its column or a later one, and any cell may
+	// be the password or the address.
 	var passwords []secret.Value
 	pod := ""
 	for _, text := range cells {
@@ -148,7 +151,7 @@ func (s *sheet) cellContainsRow(text string, column int) bool {
 		return false
 	}
 
-	cells := make([]string, column) // the first line continues the row
+	cells := make([]string, column) // padding, because the first line starts in the given column
 	for line := range strings.SplitSeq(text, "\n") {
 		if s.resemblesRow(append(cells, strings.SplitN(line, s.separator, len(s.header)+1)...)) {
 			return true
@@ -160,9 +163,9 @@ func (s *sheet) cellContainsRow(text string, column int) bool {
 
 // A suspectRowRange is a range of rows that may be lines of a cell with unbalanced quotes.
 type suspectRowRange struct {
-	brokenCellRow, brokenCellColumn int // the position of that cell
+	brokenCellRow, brokenCellColumn int // the position of the cell with unbalanced quotes
 	lastRow                         int // the last row of the range
-	lastOddQuoteRow                 int // the last row of the file with an odd number of quotes; set at the first such cell
+	lastOddQuoteRow                 int // the file's last row with an odd number of quotes; computed once, at the first broken cell
 }
 
 func (d suspectRowRange) errorIfContains(row int) error {
@@ -172,8 +175,9 @@ func (d suspectRowRange) errorIfContains(row int) error {
 	return fmt.Errorf("may be a line of the cell in row %d, %s, whose quotes do not match: correct that cell", d.brokenCellRow, columnName(d.brokenCellColumn))
 }
 
-// markSuspectRows records which rows may belong to the cell with unbalanced quotes in the row that was just read, whose text is given.
-// Such a cell may end at any later stray quote. If it is still open and no such quote follows, it may end anywhere.
+// markSuspectRows records which later rows may really be lines of a cell with unbalanced quotes. That cell is in the given column of the
+// row just read, and text is the raw text of that row. The cell may extend to the last row with an odd number of quotes. If the cell's
+// quote is still open and no such row follows, it may extend to the end of the file.
 func (s *sheet) markSuspectRows(text string, column int) {
 	oneLine := []string{fieldName, fieldURL, fieldUsername, fieldPassword, fieldStandbyUsername, fieldStandbyPassword}
 	if s.row <= s.suspectRows.lastRow || (column < len(s.fieldsByColumn) && slices.Contains(oneLine, s.fieldsByColumn[column])) {
@@ -204,7 +208,8 @@ func (s *sheet) findStrayLoginColumn(cells []string) int {
 		if i < len(s.header) {
 			label = s.header[i]
 		}
-		// A password manager puts identifiers into its other columns, and never shifts a row.
+		// A password after a filled cell suggests a shifted row, except in the export of a password manager. An export never has shifted
+		// rows, and its other columns hold identifiers that may resemble passwords.
 		isShifted := i > 0 && !s.format.isPasswordManager() && input.ResemblesPassword(text) && !strings.ContainsAny(text, " /") && hasText(cells[i-1])
 		isLabelled := isPasswordLabel(label) && input.ResemblesWeakPassword(text) && foldLabel(text) != foldLabel(label)
 		if isShifted || isLabelled || mentionsLogin(text) {

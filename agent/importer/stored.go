@@ -21,8 +21,8 @@ type storedAccount struct {
 	passwordField string // the engine's field for the account's password
 }
 
-// storedAccounts returns the standby of a pair, and then the current account. Writing the passwords in this order keeps the
-// credential_version for both writes.
+// storedAccounts returns the standby of a pair, if there is one, and then the current account. Only a new password for the current account
+// increments credential_version, so in this order both passwords can be written with the same cas value.
 func storedAccounts(s estate.Status) []storedAccount {
 	current := storedAccount{Status: s, id: account.IDOf(s.Username, s.ServerURL), passwordField: fieldPassword}
 	if s.Standby == nil {
@@ -36,7 +36,8 @@ func storedAccounts(s estate.Status) []storedAccount {
 	return []storedAccount{standby, current}
 }
 
-// unusable reports whether the status shows that the account cannot log in. An integration that is disabled in Vault is not meant.
+// unusable reports whether the status shows that the account cannot log in to Oracle. Disabling an integration in Vault does not make its
+// account unusable.
 func (a storedAccount) unusable() bool {
 	states := []account.State{account.StateUnresolved, account.StateLocked, account.StateMustChange, account.StateExpired, account.StateRejected}
 	return a.PasswordRefused || slices.Contains(states, a.State) || a.Reason == account.ReasonInactive
@@ -107,8 +108,8 @@ func (t *target) replacePassword(ctx context.Context, u User, s estate.Status, a
 	return result
 }
 
-// reportUnknownStandby returns the result for an account of the source that the integration lacks. An import never adds it, because it could
-// restore a pair that an operator has ended.
+// reportUnknownStandby returns the result for an account that the source lists, but the integration lacks. An import never adds such an
+// account as the standby, because that could restore a pair that an operator has ended.
 func (t *target) reportUnknownStandby(ctx context.Context, u User, s estate.Status, field string) fleet.Result {
 	var entry struct {
 		Standby string   `json:"standby_username"`

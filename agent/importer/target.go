@@ -49,7 +49,8 @@ func Import(
 		tasks[i] = fleet.Task{Mount: t.mount, Name: u.Where, Pod: u.serverURL(), Run: t.planUserImport(ctx, u)}
 	}
 
-	// The tasks are named after their rows. A result gets the integration's name where that can be shown.
+	// Each task is named after its row or KV path. Its result gets the integration's name instead, unless that name may be a misplaced
+	// password.
 	report := fleet.Report{Results: run(ctx, tasks), Notes: source.Notes}
 	exampleName := ""
 	for i, u := range source.Users {
@@ -100,8 +101,8 @@ func byAccount(mount estate.Mount) map[account.ID]estate.Status {
 	return accounts
 }
 
-// integrationOf returns the integration that already has the user. If a pair was ended after a rotation, its integration has only
-// the account that the source lists as the standby.
+// integrationOf returns the stored integration that has the user's account. It also matches an integration of the same name by the source's
+// standby, because a pair that was ended after a rotation has only that account left.
 func (t *target) integrationOf(u User) (estate.Status, bool) {
 	if u.Err != nil {
 		return estate.Status{}, false
@@ -130,7 +131,8 @@ func (t *target) planUserImport(ctx context.Context, u User) func(ctx context.Co
 		return func(context.Context, bool) fleet.Result { return u.errorResult() }
 	}
 
-	if t.nameAllocator.hasDuplicateName(u) { // a user that the engine refuses must leave the name to the next one
+	// If several users want this name, do a dry run first. If the engine refuses this user, free the name for the next one.
+	if t.nameAllocator.hasDuplicateName(u) {
 		if result := t.create(ctx, u, true); result.Outcome == fleet.Failed {
 			t.nameAllocator.release(u)
 			return func(context.Context, bool) fleet.Result { return result }
@@ -147,7 +149,8 @@ func (t *target) create(ctx context.Context, u User, dryRun bool) fleet.Result {
 	return result
 }
 
-// send lets the engine verify and store the user's values in body, or only check them in a dry run.
+// send writes body to the named integration, so that the engine verifies the login and stores the values. In a dry run, the engine only
+// validates them.
 func (t *target) send(ctx context.Context, write fleet.Send, u User, name string, body engine.Fields, dryRun bool) fleet.Result {
 	if t.retryRefused {
 		body["retry_refused"] = true
@@ -166,7 +169,8 @@ func (t *target) send(ctx context.Context, write fleet.Send, u User, name string
 		result.Message = u.redact(strings.Replace(result.Message, usererror.SkipLoginHint, "Then run the import again.", 1))
 		return result
 	case dryRun:
-		for i, warning := range warnings { // no login has shown yet that the values are in the right columns
+		// A warning may quote a misplaced password, because no login has shown yet that the values are in the right columns.
+		for i, warning := range warnings {
 			warnings[i] = u.redact(warning)
 		}
 		return fleet.Result{

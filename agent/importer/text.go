@@ -132,7 +132,7 @@ func (s *scanner) readQuotedCell() (cell string, ok bool) {
 		return "", false
 	}
 
-	// Only the end of the cell may follow it.
+	// Apart from spaces, only a separator or the end of the line may follow the closing quote.
 	cell = body[:end]
 	rest := strings.TrimLeft(body[end+1:], " ")
 	if rest != "" && rest[0] != '\n' && !strings.HasPrefix(rest, s.separator) {

@@ -52,13 +52,13 @@ type User struct {
 	sourceLogins     []sourceLogin
 
 	hasAddress          bool // the record itself has an address
-	addressUnrecognized bool // that address is neither the host of --set nor recognizable as a pod
+	addressUnrecognized bool // the record's address is neither the host of --set server_url nor recognizable as a pod
 	otherSite           bool // the login was skipped because it belongs, or may belong, to another site
 	hostDisallowed      bool // the mount does not allow the server_url
 
 	parts                nameParts
 	nameSourceField      string       // the field that supplied the integration's name; empty if a KV path supplied it
-	untransliteratedName secret.Value // the name without transliteration, as older agents stored it
+	untransliteratedName secret.Value // the name as older agents stored it, which did not spell letters such as ß in ASCII
 	nameErr              error        // why the user cannot be created under its name; it does not matter if the user is already stored
 }
 
@@ -66,7 +66,7 @@ type User struct {
 type record struct {
 	where             string
 	relativeKVPath    string          // the secret's path below the imported folder, which is the default name
-	fields            map[string]cell // by field
+	fields            map[string]cell // by field name
 	otherAddressCells []cell          // the cells besides server_url that may hold an address
 }
 
@@ -76,7 +76,7 @@ type cell struct {
 	addressLikelihood addressLikelihood
 }
 
-// A skipError explains why something that looks like a login was left out, although it has no mistake.
+// A skipError explains why a row or secret that looks like a login was deliberately left out. It is reported as skipped, not as failed.
 type skipError struct{ error }
 
 func skipf(format string, args ...any) error { return skipError{fmt.Errorf(format, args...)} }
@@ -97,7 +97,7 @@ func hasText(text string) bool { return trim(text) != "" }
 
 func (u User) get(field string) string { return u.values[field].Reveal() }
 
-// integrationName returns the name of the integration. It could be a misplaced password, so print u.label() instead.
+// integrationName returns the name of the integration. The name could be a misplaced password, so use printableName in messages.
 func (u User) integrationName() string { return u.get(fieldName) }
 
 func (u User) serverURL() string { return u.get(fieldURL) }
@@ -119,7 +119,7 @@ func (o Options) newUser(r record) User {
 	o.parseFields(&u, r.fields)
 	u.Err = cmp.Or(u.Err, u.checkFields())
 
-	// That the login belongs to another site overrides any mistake in its fields.
+	// If the login belongs to another site, that error replaces any error about the user's fields.
 	if u.serverURL() != "" {
 		pod = oracle.Host(u.serverURL())
 		u.hostDisallowed = o.AllowedHosts != nil && !oracle.HostAllowed(o.AllowedHosts, u.serverURL())
@@ -161,7 +161,7 @@ func (o Options) cleanCells(cells map[string]cell) (warnings []string) {
 }
 
 // sourceLoginsIn returns the accounts for which the cells have both a user name and a password.
-func sourceLoginsIn(cells map[string]cell, pod string) (mentions []sourceLogin) {
+func sourceLoginsIn(cells map[string]cell, pod string) (logins []sourceLogin) {
 	for _, login := range []struct{ usernameField, passwordField string }{
 		{fieldUsername, fieldPassword},
 		{fieldStandbyUsername, fieldStandbyPassword},
@@ -169,13 +169,14 @@ func sourceLoginsIn(cells map[string]cell, pod string) (mentions []sourceLogin) 
 		username := cells[login.usernameField].text
 		password := cells[login.passwordField].text
 		if hasText(username) && hasText(password) {
-			mentions = append(mentions, newSourceLogin(login.usernameField, username, pod, secret.New(password)))
+			logins = append(logins, newSourceLogin(login.usernameField, username, pod, secret.New(password)))
 		}
 	}
-	return mentions
+	return logins
 }
 
-// checkNameAndColumns sets u.aligned, and sets Err if the user has no error yet and its name cannot be used.
+// checkNameAndColumns sets u.columnsSeemRight. If the user has no error yet, it also sets Err if the name is invalid or seems to be a
+// misplaced password.
 func (u *User) checkNameAndColumns(title, password string) {
 	nameSource := u.get(u.nameSourceField)
 	if u.nameSourceField == fieldName {
@@ -283,7 +284,8 @@ func (u User) checkFields() error {
 	return nil
 }
 
-// accounts yields the user's main account and any standby account, each as the name of its user name field and its account ID.
+// accounts yields the user's main account and any standby account. For each, it yields the field that holds the user name (username or
+// standby_username) and the account's ID.
 func (u User) accounts(yield func(string, account.ID) bool) {
 	for _, field := range []string{fieldUsername, fieldStandbyUsername} {
 		if u.get(field) != "" && !yield(field, account.IDOf(u.get(field), u.serverURL())) {
@@ -314,8 +316,8 @@ func (u User) printableName() string {
 	return u.integrationName()
 }
 
-// printableNameOnFailure is like label, but for a user whose import failed. Swapped columns are a likely cause of failure, so printableNameOnFailure also
-// returns "" unless the password cell looks like a password.
+// printableNameOnFailure returns the name to display for a user whose import failed, or "" if the name might be a password. It is stricter
+// than printableName: swapped columns are a likely cause of failure, so the password cell must also look like a password.
 func (u User) printableNameOnFailure() string {
 	if !u.columnsSeemRight || u.nameSourceField == "" { // if the name came from a KV path, the caller shows that path instead
 		return ""
@@ -326,7 +328,8 @@ func (u User) printableNameOnFailure() string {
 // redact replaces the user's names and passwords in a message from Vault with placeholders such as PASSWORD.
 func (u User) redact(message string) string {
 	fields := []string{fieldPassword, fieldStandbyPassword, fieldName, fieldUsername, fieldStandbyUsername}
-	slices.SortStableFunc(fields, func(a, b string) int { return len(u.get(b)) - len(u.get(a)) }) // longest first, as one value may contain another
+	// Replace the longest value first, because one value may contain another.
+	slices.SortStableFunc(fields, func(a, b string) int { return len(u.get(b)) - len(u.get(a)) })
 	var pairs []string
 	for _, field := range fields {
 		value := u.get(field)

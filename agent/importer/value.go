@@ -55,7 +55,8 @@ var (
 	// mask matches what programs show in place of a password. A spreadsheet shows number signs for a value that is too wide.
 	mask = regexp.MustCompile(`^([*#•●·∙⬤■▪∗＊]+|(?i:x{4,})|\.{3,}|(?i:[<\[(]?\**(hidden|redacted|masked)\**[>\])]?))$`)
 	// spreadsheetError matches the error values of Excel, Google Sheets and LibreOffice in several languages, such as #NAME?, #WERT!,
-	// #¿NOMBRE?, #DIV/0!, #N/A and Err:509. A password needs a digit, so the pattern allows one only where these have it.
+	// #¿NOMBRE?, #DIV/0!, #N/A and Err:509. Every Oracle password contains a digit, so to avoid matching a real password, the pattern
+	// allows digits only in "/0" and in an error number.
 	spreadsheetError = regexp.MustCompile(`^(#[\p{Lu}¿¡/._ ]+(/0)?[!?]?|N/A|(Err|Fehler): ?\d{3})$`)
 )
 
@@ -194,7 +195,7 @@ func (o Options) parseNumericDay(numbers, separator string) (time.Time, error) {
 
 	var found time.Time
 	for order, layouts := range layoutsByOrder {
-		// No spreadsheet uses such a separator with such an order.
+		// Spreadsheets write year-month-day only with hyphens, and never write month-day-year with dots.
 		unusual := (order == "ymd" && separator != "-") || (order == "mdy" && separator == ".")
 		applies := order == o.DateOrder || (o.DateOrder == "" && !unusual)
 		if !applies {

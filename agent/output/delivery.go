@@ -15,7 +15,7 @@ type Delivery struct {
 	Receiver     string `json:"name"`
 	Type         string `json:"type"`
 	Delivered    bool   `json:"delivered"`
-	ErrorMessage string `json:"message,omitempty"` // the error message if the delivery failed
+	ErrorMessage string `json:"message,omitempty"` // empty unless the delivery failed
 }
 
 // Deliveries holds the test results of all receivers.

@@ -29,14 +29,20 @@ type StatusView struct {
 	Now       time.Time
 	Detailed  bool // the text format shows a view of each integration instead of a table
 
-	Causes estate.Causes // those of the whole mounts, if Statuses is a selection
+	// Causes holds the pod faults that several integrations share. If Statuses is a selection, the causes are still derived from all
+	// integrations of the mounts.
+	Causes estate.Causes
 
 	TroubledServices    []estate.ServiceStatus // the directories and signers in trouble
-	ServicesSetExitCode bool                   // Services affect the exit code; otherwise they are only shown
+	ServicesSetExitCode bool                   // TroubledServices affect the exit code; otherwise they are only shown
 
-	Deadlines []estate.Deadline // those of the whole mounts; only the table names them, and they do not affect the exit code
+	// Deadlines holds the dates on which Oracle may end password logins, for all integrations of the mounts. Only the notes below the
+	// table mention them, and they do not affect the exit code.
+	Deadlines []estate.Deadline
 
-	Reminders []estate.Reminder // each makes the result critical, whatever the severity of its subject
+	// Reminders lists the passwords and certificates whose expiry is urgent. Any reminder makes the result critical, whatever the
+	// severity of the entry that it is about.
+	Reminders []estate.Reminder
 }
 
 // Style describes the capabilities of a terminal. The zero value suits a file.

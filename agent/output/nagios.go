@@ -72,8 +72,8 @@ func (e StatusView) writeNagios(w io.Writer, more []string) error {
 // nagiosSpecial holds the characters that Nagios interprets in a plugin's output, or by default removes from notifications.
 const nagiosSpecial = "|;`~$&'\"<>\\"
 
-// nagiosLine returns the text of a line about a mount or an integration. If a command would not reach the reader intact, it returns one
-// that shows it.
+// nagiosLine returns the text of a line about a mount or an integration. If the line is a command that is too long, or has characters that
+// Nagios would alter, it substitutes the agent's status command, which prints the original command.
 func nagiosLine(l line, mount string, name ...string) string {
 	if !l.command {
 		return l.text
@@ -222,7 +222,8 @@ func perfLabel(label string) string {
 	return "'" + strings.NewReplacer("'", "''", "=", "_").Replace(nagiosText(label)) + "'"
 }
 
-// nagiosExpiryThreshold returns the integration's expiry_warning as a Nagios threshold, such as "14:" for under 14 days, or "" if it is unknown.
+// nagiosExpiryThreshold returns the integration's expiry_warning as a Nagios threshold, such as "14:" for under 14 days, or "" if it is
+// unknown.
 func nagiosExpiryThreshold(s estate.Status) string {
 	if s.Rules.ExpiryWarningSeconds == nil {
 		return ""

@@ -31,10 +31,13 @@ func TestHeadline(t *testing.T) {
 			output.StatusView{Statuses: with(expiring, locked, unchecked), Mounts: []string{"of"}},
 			"CRITICAL - 2 of 5 with problems: gl locked, ap expiring",
 		},
-		"a warning":             {output.StatusView{Statuses: with(expiring), Mounts: []string{"of"}}, "WARNING - 1 of 3 with problems: ap expiring"},
-		"unknown":               {output.StatusView{Statuses: with(unchecked), Mounts: []string{"of"}}, "UNKNOWN - 1 of 3 in an unknown state: fa unchecked"},
-		"an unreadable mount":   {output.StatusView{Statuses: ok, Faults: away}, "UNKNOWN - cannot be read: og: Vault is sealed: unseal it."},
-		"two unreadable mounts": {output.StatusView{Faults: append(away[:1:1], away...)}, "UNKNOWN - cannot be read: og: Vault is sealed: unseal it.; and 1 more"},
+		"a warning":           {output.StatusView{Statuses: with(expiring), Mounts: []string{"of"}}, "WARNING - 1 of 3 with problems: ap expiring"},
+		"unknown":             {output.StatusView{Statuses: with(unchecked), Mounts: []string{"of"}}, "UNKNOWN - 1 of 3 in an unknown state: fa unchecked"},
+		"an unreadable mount": {output.StatusView{Statuses: ok, Faults: away}, "UNKNOWN - cannot be read: og: Vault is sealed: unseal it."},
+		"two unreadable mounts": {
+			output.StatusView{Faults: append(away[:1:1], away...)},
+			"UNKNOWN - cannot be read: og: Vault is sealed: unseal it.; and 1 more",
+		},
 		"an unknown name": {
 			output.StatusView{Mounts: []string{"of"}, Faults: []output.Fault{{Mount: "of", Name: "xx", Message: "no such"}}},
 			"UNKNOWN - cannot be read: xx: no such",

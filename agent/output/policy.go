@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// shippedMount is the mount path in the embedded Vault policies. Policy and ProxyVaultPolicy replace it with the real path.
+// shippedMount is the mount path in the embedded Vault policies. AgentVaultPolicy and ProxyVaultPolicy replace it with the real path.
 const shippedMount = "oracle-financials"
 
 // agentPolicy is a copy of deploy/policies/agent.hcl. A test compares the two.

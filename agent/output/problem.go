@@ -127,7 +127,8 @@ func (e StatusView) notes() []line {
 	return notes
 }
 
-// deadlineNotes returns a note for each deadline that the status page shows at its top.
+// deadlineNotes returns a note for each deadline for password logins that is near or past while a password is still needed. The status page
+// shows the same deadlines at its top.
 func (e StatusView) deadlineNotes() (notes []line) {
 	for _, d := range e.Deadlines {
 		if d.Urgent(e.Now) {

@@ -16,12 +16,13 @@ func PrintableLine(text string) string { return printableLine(text) }
 // PrintableCommand returns a shell command as a single line that is safe to print. Unlike PrintableLine, it keeps the spaces within quotes.
 func PrintableCommand(text string) string { return printable(text) }
 
-// Paragraph is like PrintableLine, but formats times for people, indents the text, and wraps it at width, unless that is 0.
+// Paragraph returns text as an indented paragraph that is safe to print, with its timestamps formatted for people. It wraps the text at
+// width columns, unless width is 0.
 func Paragraph(text, indent string, width int) string {
 	return wrap(printableLine(clock.ReadableIn(text)), indent, width)
 }
 
-// printableLine is like printable, but also collapses white space.
+// printableLine replaces control and format characters with spaces, and collapses white space, so that text becomes a single line.
 func printableLine(text string) string { return strings.Join(strings.Fields(printable(text)), " ") }
 
 // printable replaces line breaks and other control and format characters, including bidirectional marks, with spaces.

@@ -221,7 +221,10 @@ func TestOutputWithoutIntegrations(t *testing.T) {
 			output.StatusView{Mounts: []string{"of", "og"}},
 			"There are no integrations in of, og yet. Add the first one:\n  vault write of/integrations/NAME" + fields,
 		},
-		"no mount":         {output.StatusView{}, "There are no integrations yet. Add the first one:\n  vault write oracle-financials/integrations/NAME" + fields},
+		"no mount": {
+			output.StatusView{},
+			"There are no integrations yet. Add the first one:\n  vault write oracle-financials/integrations/NAME" + fields,
+		},
 		"unreadable mount": {output.StatusView{Faults: []output.Fault{{Mount: "of", Message: "away"}}}, ""},
 	} {
 		if got := render(t, test.e, output.Text, output.Style{}); got != test.want {

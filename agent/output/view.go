@@ -103,8 +103,8 @@ func stateText(s estate.Status, now time.Time) string {
 	return text
 }
 
-// expiryText returns when the password expires, or the signer's certificate if the integration has no password or the certificate is
-// its problem.
+// expiryText describes when the password or client secret expires. It describes the expiry of the signer's certificate instead if the
+// integration has only tokens, or if its reason is that the certificate is expiring or has expired.
 func expiryText(s estate.Status, now time.Time) string {
 	aboutCertificate := s.Reason == account.ReasonCertificateExpiring || s.Reason == account.ReasonCertificateExpired
 	switch {
@@ -202,8 +202,8 @@ func standbyFields(s estate.Status) []field {
 	return append(fields, furtherAdvice(s, other.Message, other.Action, other.Warnings)...)
 }
 
-// tokenFields returns the lines about access by tokens. The result of the last token check is left out if the integration's own state
-// already tells it, or if the account has since been found locked or disabled.
+// tokenFields returns the lines about access by tokens. It omits the result of the last token check if the integration has no password,
+// because its own state is then that result, or if the account has since been found locked or disabled.
 func tokenFields(s estate.Status) []field {
 	token := s.Token
 	if token == nil {
@@ -227,7 +227,8 @@ func tokenFields(s estate.Status) []field {
 	return append(fields, furtherAdvice(s, token.Message, token.Action, token.Warnings)...)
 }
 
-// furtherAdvice returns the advice for a standby or token, without what the view already shows for s itself.
+// furtherAdvice returns the lines for the message, action and warnings of a standby account or a token check. It omits whatever the view
+// already shows for the integration s.
 func furtherAdvice(s estate.Status, message, action string, warnings []string) []field {
 	unsaid := slices.DeleteFunc(strings.SplitAfter(message, ". "), func(sentence string) bool {
 		return strings.Contains(s.Message, strings.TrimSpace(sentence))
