@@ -28,8 +28,8 @@ type Engine interface {
 // Connection is a session with one Vault. All fields are required.
 type Connection struct {
 	Engine         Engine
-	KeepTokenValid func(context.Context)             // keeps the Vault token valid until the context ends
-	TokenExpiry    func() (at time.Time, known bool) // returns the token's expiry time
+	KeepTokenValid func(context.Context) // keeps the Vault token valid until the context ends
+	TokenExpiry    func() (at time.Time, known bool)
 }
 
 // Options configures an Agent. All fields except OnReload are required.
@@ -43,7 +43,7 @@ type Options struct {
 // Agent is the daemon. It is safe for use by several goroutines.
 type Agent struct {
 	options            Options
-	pollOffsetFraction float64 // random value from 0 to 1 that offsets this agent's polling times; see nextTick
+	pollOffsetFraction float64 // random, from 0 to 1; shifts the polling times, so that agents do not poll together
 
 	reloadMu sync.Mutex // serializes reloads
 

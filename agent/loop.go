@@ -61,7 +61,7 @@ func (a *Agent) runPollLoop(ctx context.Context, g *configGeneration, work *sync
 	}
 }
 
-// claimIdleMounts returns the mounts that have no running poll, and marks them as busy.
+// claimIdleMounts returns the mounts that have no running poll, and sets their isPolling flag.
 func (a *Agent) claimIdleMounts(g *configGeneration, now time.Time) []pollTarget {
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -15,14 +15,14 @@ type mountState struct {
 	mount          estate.Mount
 	faultKind      engine.FaultKind // why the last poll failed, or empty
 	sweepFaultKind engine.FaultKind // why the last requested sweep failed to start, or empty
-	isPolling      bool             // a poll is running
+	isPolling      bool
 }
 
 type pollResult struct {
-	pages     []estate.ReportPage // the complete report, or nil if fault is set
-	reportErr error               // the error from reading the report
-	sweepErr  error               // the error from starting the sweep
-	noWorkDue bool                // nothing was due, so no sweep was requested
+	pages     []estate.ReportPage // the complete report, or nil if reportErr is set
+	reportErr error
+	sweepErr  error // the error from starting the sweep
+	noWorkDue bool  // nothing was due, so no sweep was requested
 	at        time.Time
 }
 
@@ -38,7 +38,8 @@ func (m mountState) after(result pollResult) mountState {
 	m.mount = m.mount.WithReport(result.pages...)
 	m.mount.ReadAt = result.at
 
-	// The next sweep may be days away, so its error is shown only while work waits. The log announces a recovery only after a sweep.
+	// A poll without due work clears SweepFault, because the next sweep may be days away and the old error would be shown until then. It
+	// keeps sweepFaultKind, so that the log announces a recovery only after a sweep has really started.
 	m.mount.SweepFault = faultText(result.sweepErr)
 	if !result.noWorkDue {
 		m.sweepFaultKind = kindOf(result.sweepErr)

@@ -48,7 +48,7 @@ func (a *Agent) poll(ctx context.Context, g *configGeneration, slots chan struct
 	a.storeAndLogPoll(g, t.mount, result)
 }
 
-// readAndSweepWithRetry calls fetch, and retries while the session may still be logging in.
+// readAndSweepWithRetry calls readReportAndSweep, and retries a denied poll while the session may still be logging in to Vault.
 func readAndSweepWithRetry(ctx context.Context, conn *vaultSession, t pollTarget) pollResult {
 	for pause := minRetryDelay; ; pause = min(2*pause, maxRetryDelay) {
 		result := readReportAndSweep(ctx, conn.Engine, t)
@@ -65,12 +65,12 @@ func readAndSweepWithRetry(ctx context.Context, conn *vaultSession, t pollTarget
 }
 
 // mayBeDeniedBeforeLogin reports whether a poll may have been denied only because the session has not logged in yet.
-func mayBeDeniedBeforeLogin(result pollResult, sessionBegan time.Time) bool {
-	return kindOf(result.reportErr) == engine.Denied && result.at.Sub(sessionBegan) < loginGrace
+func mayBeDeniedBeforeLogin(result pollResult, sessionStartedAt time.Time) bool {
+	return kindOf(result.reportErr) == engine.Denied && result.at.Sub(sessionStartedAt) < loginGrace
 }
 
-// readReportAndSweep reads the complete report, and starts a sweep if the report shows due work. A needless sweep would list every paused or held
-// integration in Vault's audit log.
+// readReportAndSweep reads the complete report, and starts a sweep if the report shows due work. A needless sweep would list every paused
+// or held integration in Vault's audit log.
 func readReportAndSweep(ctx context.Context, conn Engine, t pollTarget) pollResult {
 	pages, err := readReport(ctx, conn, t)
 	if err != nil {
@@ -87,7 +87,7 @@ func readReportAndSweep(ctx context.Context, conn Engine, t pollTarget) pollResu
 		return err
 	})
 
-	// Work that only waited for this sweep must not be announced as late.
+	// The report shows overdue work, which the sweep has just started. Read the report again, so that this work is not announced as late.
 	if sweepErr == nil && time.Duration(backlog.LagSeconds)*time.Second > account.OverdueDelay {
 		pages, err = readReport(ctx, conn, t)
 	}
@@ -122,8 +122,8 @@ func withTimeout(ctx context.Context, request func(context.Context) error) error
 
 // storeAndLogPoll applies the result of a poll and logs the changes.
 func (a *Agent) storeAndLogPoll(g *configGeneration, mount string, result pollResult) {
-	for _, c := range a.storePollResult(g, mount, result) {
-		a.options.Log.Log(c.level, c.message, append([]any{"mount", mount}, c.args...)...)
+	for _, entry := range a.storePollResult(g, mount, result) {
+		a.options.Log.Log(entry.level, entry.message, append([]any{"mount", mount}, entry.args...)...)
 	}
 }
 

@@ -55,7 +55,7 @@ func (a *Agent) Reload() error {
 
 	a.options.Log.Info("configuration reloaded", args...)
 
-	// The level changes last, so that a quieter one does not hide that message.
+	// Change the log level last, so that a less verbose level does not suppress the message "configuration reloaded".
 	if level := loaded.config.LogLevel; level != before.config.LogLevel {
 		a.options.Log.SetLevel(hclog.LevelFromString(level))
 	}

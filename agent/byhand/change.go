@@ -19,30 +19,32 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
-// A passwordChange holds the state of one run.
+// A passwordChange holds the state of one run of the command change-password.
 type passwordChange struct {
 	integration
 	person Person
 
-	wasAlreadyDisabled bool // the integration was already disabled
+	wasAlreadyDisabled bool // the integration was disabled before this run began
 	verified           bool // Oracle has accepted the stored password in this run
-	enabledByThisRun   bool // this run has enabled the integration
+	enabledByThisRun   bool
 
-	sawRefusalOrLock bool // the status, a login of this run or the answer keep has shown a refusal or a lock
+	// sawRefusalOrLock records that Oracle may have refused the password or locked the user. It is set if a status shows that, or if the
+	// person answers "keep", which suggests an unlock.
+	sawRefusalOrLock bool
 
 	locked        bool      // the directory has shown a lock, and the wait after its unlock has not begun
 	unlockWaitEnd time.Time // until when Oracle may refuse the right password after an unlock, or zero
 
 	password             secret.Value
-	passwordSetAt        time.Time // when password was set in Fusion, or zero if the person has to say
+	passwordSetAt        time.Time // when password was set in Fusion, or zero if the person must be asked
 	oldCredentialVersion int64     // the credential version before password was entered
 }
 
-// A step does a part of the change, and returns the next one, or nil at the end.
+// A step performs one part of a password change. It returns the next step, or nil at the end.
 type step func(context.Context) (step, error)
 
-// ChangePassword leads the person through the change of the password of s, whose status was read when Vault's clock showed now. It ends with a
-// line that says what applications get, and returns the command's exit code.
+// ChangePassword leads the person through changing the password of the integration with status s, which was read when Vault's clock showed
+// now. It ends with a line that says what applications get from Vault, and returns the command's exit code.
 func ChangePassword(ctx context.Context, vault Vault, person Person, s estate.Status, now time.Time) int {
 	c := &passwordChange{
 		person: person,
@@ -93,7 +95,7 @@ func (c *passwordChange) introduce(ctx context.Context) (step, error) {
 	c.sayf(openFusionAdvice)
 	c.sayf("Until step 5, even proxies and readers of tokens get nothing. After %.0f minutes, that raises an alert.", estate.PlannedChangeTimeout.Minutes())
 
-	// In two cases, the change may not be needed at all.
+	// The change may be needless if Oracle rejects only Vault's logins, or if the engine rotates the password in time.
 	if s.PasswordRefused && s.State == account.StateRejected && !s.PasswordExpiredOrReplaced(c.now()) {
 		c.sayf("If applications still work, answer no and change nothing: Oracle may be rejecting only Vault. When that has ended, run `%s`. "+
 			"But go on if they may have a newer password than Vault, as after a restore or a change in Fusion.",
@@ -110,7 +112,7 @@ func (c *passwordChange) introduce(ctx context.Context) (step, error) {
 	return c.disableAndAwaitTTL, nil
 }
 
-// warnIfPasswordsEnded says that no password may help, if the status shows that.
+// warnIfPasswordsEnded warns that a new password would not help, if the status shows that Oracle has ended password logins or may have.
 func (c *passwordChange) warnIfPasswordsEnded() {
 	const useless = "A new password would not help then, and would end a valid one."
 	switch {
@@ -121,10 +123,12 @@ func (c *passwordChange) warnIfPasswordsEnded() {
 	}
 }
 
-// openFusionAdvice comes before the integration is disabled, so that applications do not wait while the person looks for the screen.
+// openFusionAdvice is shown before the integration is disabled, so that the outage of the applications does not include the time that the
+// person needs to find the user in Fusion.
 const openFusionAdvice = "Open the user in Fusion (Tools > Security Console > Users), but change nothing yet."
 
-// resume continues with an integration that was already disabled. Fusion may have another password than Vault by now.
+// resume continues a password change for an integration that was disabled before this run. If an earlier run recorded a wait after an
+// unlock, resume continues that wait. Otherwise it asks what to do, because Fusion's password may differ from the stored one by now.
 func (c *passwordChange) resume(ctx context.Context) (step, error) {
 	if end := c.storedUnlockWaitEnd(); !end.IsZero() && !c.refusedSince(end) {
 		c.unlockWaitEnd = end
@@ -146,7 +150,7 @@ func (c *passwordChange) resume(ctx context.Context) (step, error) {
 	return c.disableAndAwaitTTL, nil
 }
 
-// requireChangeablePassword returns an error if the password of s cannot be changed by hand.
+// requireChangeablePassword returns an error unless the integration with status s has a password that can be changed by hand.
 func requireChangeablePassword(s estate.Status) error {
 	switch {
 	case s.HasClientSecret():
@@ -199,9 +203,11 @@ func (c *passwordChange) disableAndAwaitTTL(ctx context.Context) (step, error) {
 
 // remainingCacheTime returns how long applications that obey ttl may still use the password of an integration that is disabled now.
 func remainingCacheTime(s estate.Status, now time.Time) time.Duration {
-	const lastRequests = 2 * time.Second // for requests that are on their way to Oracle
+	const lastRequests = 2 * time.Second // extra time for requests that are already on their way to Oracle
 	left := account.MinCredentialTTL
-	for _, read := range []*time.Time{s.Usage.LastRead, s.Usage.ProcessTrackedSince} { // reads before the engine's start may be unknown
+	// With a scheduled rotation, the last reader may have got the longest ttl. The engine may not know of reads before its process started,
+	// so that start counts as a read too.
+	for _, read := range []*time.Time{s.Usage.LastRead, s.Usage.ProcessTrackedSince} {
 		if read != nil && s.NextRotation != nil {
 			left = max(left, read.Add(account.MaxCredentialTTL).Sub(now))
 		}
@@ -215,7 +221,8 @@ func (c *passwordChange) showFusionInstructions(context.Context) (step, error) {
 
 	c.person.ShowHeading("3. Unlock the user or set the password in Fusion")
 	how := "with Reset Password"
-	if c.status.DirectoryView.MustChange { // Oracle may demand another change after an administrator's reset
+	// After an administrator's reset, Oracle may demand another change, so the user has to set the final password.
+	if c.status.DirectoryView.MustChange {
 		how = "by signing in as that user, after Reset Password if nobody knows the old one"
 	}
 	if !c.passwordExpiredOrReplaced() {
@@ -244,7 +251,8 @@ func (c *passwordChange) askIfDoneInFusion(ctx context.Context) (step, error) {
 		return c.askHowToContinue, err
 	}
 
-	if c.refresh(ctx) == nil && !c.status.Disabled { // after an error, the next request offers a retry or ends the run
+	// An error of refresh is ignored here. If Vault keeps failing, the next request offers a retry or ends the run.
+	if c.refresh(ctx) == nil && !c.status.Disabled {
 		c.sayf("Somebody has enabled %s meanwhile, so it is being disabled again. Applications may have locked the user.", c.name)
 		return c.disableAndAwaitTTL, nil
 	}
@@ -255,7 +263,8 @@ func (c *passwordChange) askIfDoneInFusion(ctx context.Context) (step, error) {
 	}
 
 	c.passwordSetAt = c.now()
-	if c.sawRefusalOrLock || c.wasAlreadyDisabled { // the password may have been set before this run, so askSetDateAndUnlock asks for its date
+	// The password may have been set in Fusion before this run. A zero time makes askSetDateAndUnlock ask for the date.
+	if c.sawRefusalOrLock || c.wasAlreadyDisabled {
 		c.passwordSetAt = time.Time{}
 	}
 	return c.beginPasswordEntry, nil

@@ -13,33 +13,36 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// Vault has the methods of engine.Client that a change needs.
+// Vault has the methods of engine.Client that ChangePassword needs.
 type Vault interface {
 	Read(ctx context.Context, mount, path string, query url.Values, out any) error
 	Write(ctx context.Context, mount, path string, fields engine.Fields, out any) (warnings []string, err error)
 	Patch(ctx context.Context, mount, path string, fields engine.Fields, out any) (warnings []string, err error)
 }
 
-// The reasons of the pauses that a change sets. The engine recognizes an unfinished change by the command's name in them.
+// The values of pause_reason with which this package pauses an integration's checks. The engine recognizes an unfinished password change by
+// the word "change-password" in them.
 const (
 	changePauseReason = "somebody has started change-password"
 	unlockPauseReason = "change-password has to wait after an unlock"
 )
 
-// The reasons that earlier versions set. Their pause after an unlock has no waitMargin.
+// The values of pause_reason that earlier versions of the agent set. A pause with oldUnlockPauseReason ends exactly when the wait after the
+// unlock does, without waitMargin.
 const (
 	oldChangePauseReason = "somebody is running change-password"
 	oldUnlockPauseReason = "somebody has unlocked the user, and has to run change-password again then"
 )
 
-// waitMargin is how long the pause outlasts the wait after an unlock. In that time a running command extends the pause. Otherwise the
-// pause ends, and the receivers are told that the change is not finished.
+// waitMargin is how long checks stay paused after the end of the wait that follows an unlock. If change-password is still running, it
+// extends the pause within that time. Otherwise the pause ends, and the receivers are told that the password change is unfinished.
 const waitMargin = 30 * time.Second
 
-// changePausePeriod is how long checks are paused for the person's steps. They resume by themselves if the change is abandoned.
+// changePausePeriod is how long checks are paused while the person changes the password. If the person abandons the change, the checks
+// resume after this period.
 const changePausePeriod = time.Hour
 
-// An integration sends the requests of a change, and holds what Vault last said.
+// An integration sends the requests about one integration to Vault, and holds the status and settings that it last read.
 type integration struct {
 	vault       Vault
 	mount, name string
@@ -114,7 +117,7 @@ func (i *integration) patchKeepingDisabled(ctx context.Context, fields engine.Fi
 	return i.patch(ctx, fields)
 }
 
-// disable disables the integration, and pauses its checks, which would send the old password.
+// disable disables the integration. It also pauses the checks, because they would send the old password to Oracle.
 func (i *integration) disable(ctx context.Context) error {
 	if err := i.refresh(ctx); err != nil {
 		return err
@@ -135,17 +138,19 @@ func (i *integration) pauseFields(until time.Time, reason string) engine.Fields 
 	return engine.Fields{"paused_until": clock.Stamp(until), "pause_reason": reason}
 }
 
-// unlockPauseFields is like pause, for a wait after an unlock. Without an identity domain, the engine does not know of the unlock.
+// unlockPauseFields returns the fields that pause the checks until waitMargin after end, the end of the wait after an unlock. The pause is
+// needed because an engine without an identity domain does not know of the unlock, and would log in too early.
 func (i *integration) unlockPauseFields(end time.Time) engine.Fields {
 	return i.pauseFields(end.Add(waitMargin), unlockPauseReason)
 }
 
-// ownsPause reports whether a change has set the stored pause, which may have ended.
+// ownsPause reports whether the integration's stored pause was set by change-password. That pause may already have ended.
 func (i *integration) ownsPause() bool {
 	return slices.Contains([]string{changePauseReason, unlockPauseReason, oldChangePauseReason, oldUnlockPauseReason}, i.settings.PauseReason)
 }
 
-// storedUnlockWaitEnd returns the end of the wait after an unlock that the pause records, or zero if it records none.
+// storedUnlockWaitEnd returns when the wait after an unlock ends, according to the integration's stored pause. It returns zero if the pause
+// was not set for such a wait.
 func (i *integration) storedUnlockWaitEnd() time.Time {
 	switch i.settings.PauseReason {
 	case unlockPauseReason:
@@ -156,16 +161,17 @@ func (i *integration) storedUnlockWaitEnd() time.Time {
 	return time.Time{}
 }
 
-// writePassword stores a password, and reports whether it differed from the stored one. The same write renews the pause, and records
-// the wait after an unlock if unlockWaitEnd is ahead, so that a later run never verifies the previous password after that wait.
-func (i *integration) writePassword(ctx context.Context, password secret.Value, verify bool, waitEnds time.Time) (differed bool, err error) {
+// writePassword stores a password, and reports whether it differed from the stored one. The same write renews the pause of the checks and,
+// if unlockWaitEnd is in the future, records the wait after an unlock. If the wait were recorded separately, a later run could find it
+// without the new password, and would verify the previous password when the wait ends.
+func (i *integration) writePassword(ctx context.Context, password secret.Value, verify bool, unlockWaitEnd time.Time) (differed bool, err error) {
 	if err := i.refresh(ctx); err != nil {
 		return false, err
 	}
 
 	fields := i.pauseFields(i.now().Add(changePausePeriod), changePauseReason)
-	if i.now().Before(waitEnds) {
-		fields = i.unlockPauseFields(waitEnds)
+	if i.now().Before(unlockWaitEnd) {
+		fields = i.unlockPauseFields(unlockWaitEnd)
 	}
 	fields["password"] = password
 	fields["verify_connection"] = verify
@@ -176,7 +182,8 @@ func (i *integration) writePassword(ctx context.Context, password secret.Value, 
 	return i.status.CredentialVersion != before, err
 }
 
-// writePasswordSetTime sends no other field, because only then does the engine accept a date before that of the previous password.
+// writePasswordSetTime stores when the password was set in Fusion. It sends that time in a write of its own, because only then does the
+// engine accept a time before that of the previous password.
 func (i *integration) writePasswordSetTime(ctx context.Context, set time.Time) error {
 	return i.patch(ctx, engine.Fields{"password_set_time": clock.Stamp(set)})
 }
@@ -185,7 +192,8 @@ func (i *integration) release(ctx context.Context, countReset bool) (warnings []
 	return i.triggerOracleLogin(ctx, "reconcile", engine.Fields{"action": "release", "count_reset": countReset})
 }
 
-// triggerOracleLogin writes to a path that logs in once with the stored password. The status then shows the result.
+// triggerOracleLogin writes to path/NAME, such as check/NAME, which makes the engine log in to Oracle once with the stored password. It
+// keeps the response, which shows the result, in i.status.
 func (i *integration) triggerOracleLogin(ctx context.Context, path string, fields engine.Fields) (warnings []string, err error) {
 	status := estate.Status{Mount: i.mount, Name: i.name}
 	warnings, err = i.vault.Write(context.WithoutCancel(ctx), i.mount, path+"/"+i.name, fields, &status)
@@ -195,7 +203,7 @@ func (i *integration) triggerOracleLogin(ctx context.Context, path string, field
 	return warnings, err
 }
 
-// enable enables the integration, and removes the pause that a change has set, together with its reason.
+// enable enables the integration. If change-password has paused the checks, enable also removes the pause and its reason.
 func (i *integration) enable(ctx context.Context) error {
 	fields := engine.Fields{"disabled": false}
 	if i.ownsPause() {

@@ -30,8 +30,8 @@ func (c *passwordChange) sayf(format string, values ...any) {
 	c.person.Say(clock.ReadableIn(fmt.Sprintf(format, values...)))
 }
 
-// choose asks until the answer is one of the words. There is no default, because a stray Enter must decide nothing. It never repeats a
-// wrong answer, which may be a password.
+// choose asks the question until the answer is one of the words, and returns that word. There is no default, because a stray Enter must
+// decide nothing. An invalid answer is never printed, because it may be a password.
 func (c *passwordChange) choose(ctx context.Context, question string, words ...string) (string, error) {
 	for {
 		answer, err := c.person.Ask(ctx, question+" ("+strings.Join(words, "/")+")")
@@ -48,7 +48,7 @@ func (c *passwordChange) choose(ctx context.Context, question string, words ...s
 	}
 }
 
-// expandAnswer returns the words for which an answer can stand.
+// expandAnswer returns the choices that a typed answer can mean. For example, "y" means "yes" or "done".
 func expandAnswer(answer string) []string {
 	word := strings.ToLower(strings.TrimSpace(answer))
 	switch word {
@@ -65,7 +65,7 @@ func (c *passwordChange) confirm(ctx context.Context, question string) (bool, er
 	return answer == "yes", err
 }
 
-// An option is a way to continue.
+// An option is one item of a menu: the word to enter, its explanation, and the step that follows.
 type option struct {
 	word, meaning string
 	next          step
@@ -115,7 +115,8 @@ func (c *passwordChange) askPasswordSetDate(ctx context.Context) (time.Time, err
 	}
 }
 
-// parseDate returns the time that text names, and reports whether it is one that has begun in some time zone.
+// parseDate parses "today", "now", a date or an RFC 3339 time, and reports whether text is valid. A time up to 14 hours ahead is valid,
+// because that date has begun in some time zone, but the result is never later than now.
 func parseDate(text string, now time.Time) (time.Time, bool) {
 	const earliestZone = 14 * time.Hour
 	text = strings.TrimSpace(text)

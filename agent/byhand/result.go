@@ -13,7 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
-// lastReadTimeout limits the read of the status after an interruption.
+// lastReadTimeout limits the final read of the status, which is made even after the command was interrupted.
 const lastReadTimeout = 10 * time.Second
 
 // conclude says how the run has ended, and returns the exit code. It reads the status again, because a write whose answer was lost may
@@ -56,7 +56,8 @@ func (c *passwordChange) conclude(ctx context.Context, err error) int {
 	return output.ExitWarning
 }
 
-// showFinalResult is like conclude, for a run that has reached its end.
+// showFinalResult says which password applications get, after a run that has verified the password or enabled the integration. It returns
+// the exit code.
 func (c *passwordChange) showFinalResult() int {
 	s := c.status
 	if !s.OK() {

@@ -10,7 +10,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-// stopBeforeUnlockAdvice follows each refusal, because the application that has caused a lock would cause the next one too.
+// stopBeforeUnlockAdvice is shown whenever Oracle has refused a password. If an application has locked the user and keeps running, it would
+// lock the user again after the unlock.
 const stopBeforeUnlockAdvice = "An application with the old password may have locked the user. Look in Fusion, and stop that application " +
 	"before you unlock the user."
 
@@ -27,7 +28,8 @@ func (c *passwordChange) beginPasswordEntry(ctx context.Context) (next step, err
 	return c.storeVerified, err
 }
 
-// storeVerified stores the password if Oracle accepts it. After an unlock it sends no login.
+// storeVerified stores the entered password if Oracle accepts a login with it. During the wait after an unlock, Oracle may refuse the right
+// password, so storeVerified leaves the write to storeUnverified, which sends no login.
 func (c *passwordChange) storeVerified(ctx context.Context) (step, error) {
 	if err := c.askSetDateAndUnlock(ctx); err != nil || c.inUnlockWait() {
 		return c.storeUnverified, err
@@ -37,7 +39,7 @@ func (c *passwordChange) storeVerified(ctx context.Context) (step, error) {
 	if err != nil {
 		return c.afterFailure(ctx, err)
 	}
-	if !differed { // a write of the stored password sends no login
+	if !differed { // the engine does not verify an unchanged password, so test it separately
 		return c.testStored, nil
 	}
 
@@ -46,7 +48,7 @@ func (c *passwordChange) storeVerified(ctx context.Context) (step, error) {
 	return c.confirmAndEnable, nil
 }
 
-// askThenStoreUnverified is like storeUnverified, but first asks what storeVerified asks.
+// askThenStoreUnverified asks for the password's date and about a recent unlock, if needed. The next step stores the password without a login.
 func (c *passwordChange) askThenStoreUnverified(ctx context.Context) (step, error) {
 	return c.storeUnverified, c.askSetDateAndUnlock(ctx)
 }
@@ -64,8 +66,8 @@ func (c *passwordChange) storeUnverified(ctx context.Context) (step, error) {
 	return c.askHowToContinue, nil
 }
 
-// askSetDateAndUnlock asks for the password's date if that is not known, and then about an unlock. It follows the password, so that nobody
-// types that here from habit.
+// askSetDateAndUnlock asks when the password was set, if that is not known, and then about a recent unlock. These questions come after the
+// password prompt, so that nobody types the password from habit at a prompt that echoes it.
 func (c *passwordChange) askSetDateAndUnlock(ctx context.Context) error {
 	if c.passwordSetAt.IsZero() {
 		set, err := c.askPasswordSetDate(ctx)
@@ -77,7 +79,8 @@ func (c *passwordChange) askSetDateAndUnlock(ctx context.Context) error {
 	return c.askIfRecentlyUnlocked(ctx)
 }
 
-// store writes the password, and then its date if the password is new. It reports whether this write has changed the stored password.
+// store writes the entered password to Vault and, if it is new, the time when it was set in Fusion. It reports whether this write has
+// changed the stored password.
 func (c *passwordChange) store(ctx context.Context, verify bool) (differed bool, err error) {
 	differed, err = c.writePassword(ctx, c.password, verify, c.unlockWaitEnd)
 	if err != nil {
@@ -93,7 +96,7 @@ func (c *passwordChange) store(ctx context.Context, verify bool) (differed bool,
 	return differed, nil
 }
 
-// afterFailure asks what to do about a password that was not stored.
+// afterFailure shows why the entered password could not be stored, and asks the person how to continue.
 func (c *passwordChange) afterFailure(ctx context.Context, failure error) (step, error) {
 	c.sayf("That failed: %s", strings.TrimSuffix(failure.Error(), usererror.FileHint))
 

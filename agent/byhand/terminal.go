@@ -28,7 +28,8 @@ type Terminal struct {
 	redraw         bool
 	lines          *bufio.Reader
 	passwordReader *term.Terminal
-	// pending is the read that outlasted a countdown, or nil. A read cannot be cancelled, so the next call of Ask takes its line.
+	// pending is the unfinished read of a line, or nil. A read that Wait has started cannot be cancelled when the countdown ends, so the
+	// next call of Ask takes its line.
 	pending <-chan input
 }
 
@@ -80,7 +81,8 @@ func (t *Terminal) AskSecret(ctx context.Context, question string) (secret.Value
 
 // Wait implements Person. It counts down, and returns early if the person enters skip or the input fails.
 func (t *Terminal) Wait(ctx context.Context, length time.Duration) error {
-	const rewriteLineAbove = "\x1b7\x1b[A\r\x1b[K%s\x1b8" // keeps the cursor, and what the person has typed
+	// These ANSI escape codes save the cursor, replace the line above, and restore the cursor. What the person has typed stays intact.
+	const rewriteLineAbove = "\x1b7\x1b[A\r\x1b[K%s\x1b8"
 	end := clock.Monotonic().Add(length)
 	timeUp := time.After(length)
 	tick := time.Tick(time.Second)
@@ -95,7 +97,7 @@ func (t *Terminal) Wait(ctx context.Context, length time.Duration) error {
 			waiting = false
 		case <-tick:
 		case line := <-t.nextLine():
-			t.pending = nil // this line is taken, so that nextLine starts another read
+			t.pending = nil // this read has finished, so nextLine must start a new one
 			if line.err != nil || strings.EqualFold(strings.TrimSpace(line.text), "skip") {
 				return line.err
 			}
@@ -143,7 +145,7 @@ func (t *Terminal) await(ctx context.Context, result <-chan input) (string, erro
 	}
 
 	if got.err != nil {
-		fmt.Fprint(t.out, "\r\n") // ends the line of the question
+		fmt.Fprint(t.out, "\r\n") // no Enter was echoed, so end the line of the prompt
 	}
 	return got.text, got.err
 }

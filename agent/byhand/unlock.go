@@ -13,15 +13,16 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// noteRefusalOrLock remembers a refusal, a lock or an unlock that the status shows. Later statuses may not: the reason of a disabled
-// integration is always disabled_in_vault, and a directory shows a lock only until the unlock.
+// noteRefusalOrLock records a refusal, a lock or an unlock that the current status shows. A later status may no longer show them: the
+// reason of a disabled integration is always disabled_in_vault, and a directory shows a lock only until the unlock.
 func (c *passwordChange) noteRefusalOrLock() {
 	s := c.status
 	if s.PasswordRefused || s.RefusedLogins > 0 || s.Held || s.DirectoryView.Locked {
 		c.sawRefusalOrLock = true
 	}
 
-	if s.DirectoryView.Locked && s.Held && s.HeldUntil == nil { // a directory may still show a lock that has ended by time
+	// A directory may still show a lock that has expired, so the lock counts only if the engine also holds the account indefinitely.
+	if s.DirectoryView.Locked && s.Held && s.HeldUntil == nil {
 		c.locked = true
 	}
 	if s.Reason == account.ReasonUnlockedWaiting && s.HeldUntil != nil {
@@ -32,7 +33,8 @@ func (c *passwordChange) noteRefusalOrLock() {
 // inUnlockWait reports whether Oracle may still refuse the right password after an unlock.
 func (c *passwordChange) inUnlockWait() bool { return c.now().Before(c.unlockWaitEnd) }
 
-// askIfRecentlyUnlocked begins the wait if the user was unlocked within unlock_delay. It asks only after a refusal or a lock.
+// askIfRecentlyUnlocked asks whether the user was unlocked within the policy's unlock_delay, and if so sets unlockWaitEnd. It asks only if
+// this run has seen a refusal or a lock.
 func (c *passwordChange) askIfRecentlyUnlocked(ctx context.Context) error {
 	if !c.sawRefusalOrLock || c.unlockDelay == 0 {
 		return nil
@@ -57,7 +59,7 @@ func (c *passwordChange) askIfRecentlyUnlocked(ctx context.Context) error {
 	}
 
 	if unlocked {
-		// Round up to a whole second, because Vault gets the end of the wait in paused_until, which is written without fractions.
+		// Round up to a whole second, because the end of the wait is stored in paused_until, which has no fractions of a second.
 		c.unlockWaitEnd = c.now().Add(c.unlockDelay + time.Second).Truncate(time.Second)
 		c.locked = false
 	}
@@ -78,7 +80,7 @@ func (c *passwordChange) waitOutUnlockDelay(ctx context.Context) (step, error) {
 		return nil, err
 	}
 
-	// These show afterwards whether somebody else has changed the integration.
+	// Remember the version and the pause reason, to detect whether somebody else changes the integration during the wait.
 	version := c.status.CredentialVersion
 	reason := c.settings.PauseReason
 
@@ -89,7 +91,7 @@ func (c *passwordChange) waitOutUnlockDelay(ctx context.Context) (step, error) {
 			return nil, err
 		}
 	}
-	if c.unlockWaitEnd.Sub(c.now()) > time.Second { // the person has skipped the wait
+	if c.unlockWaitEnd.Sub(c.now()) > time.Second { // time is left, so the person has entered skip
 		return c.askHowToContinue, nil
 	}
 
@@ -100,8 +102,8 @@ func (c *passwordChange) waitOutUnlockDelay(ctx context.Context) (step, error) {
 		return nil, errors.New("somebody else has changed the integration during the wait")
 	}
 
-	// Keep the checks paused during the login, but no longer with unlockPauseReason: a later run would take that for a wait to resume, and
-	// could repeat a failed login without asking.
+	// Keep the checks paused during the login, but replace unlockPauseReason. A later run that found that reason would resume the wait and
+	// log in without asking, even if this login has failed.
 	if err := c.patchKeepingDisabled(ctx, c.pauseFields(c.now().Add(estate.PlannedChangeTimeout), changePauseReason)); err != nil {
 		return nil, err
 	}

@@ -13,10 +13,12 @@ import (
 // verifyStepTitle is the title of the fourth step if no password has to be entered.
 const verifyStepTitle = "4. Verify the password that is stored in Vault"
 
-// keepStoredPassword tests the stored password, unless Oracle is expected to refuse it.
+// keepStoredPassword handles the answer "keep". It goes on to test the stored password, unless the directory shows that this password has
+// expired or was replaced.
 func (c *passwordChange) keepStoredPassword(context.Context) (step, error) {
 	c.person.ShowHeading(verifyStepTitle)
-	c.sawRefusalOrLock = true // the person may have ended a lock that no check has met
+	// The answer suggests that the person has unlocked the user, even if no check has seen the lock.
+	c.sawRefusalOrLock = true
 
 	if c.passwordExpiredOrReplaced() {
 		c.sayf("The directory has shown that this password has expired or was replaced, so an unlock is not enough: choose change.")
@@ -52,7 +54,8 @@ func (c *passwordChange) askHowToContinue(ctx context.Context) (step, error) {
 		option{"quit", "leave " + c.name + " disabled", nil})...)
 }
 
-// askIfUnlockedThenTest is like testStored, but waits first if the user was unlocked.
+// askIfUnlockedThenTest asks about a recent unlock, if needed. The next steps wait out the unlock delay if there was an unlock, and then
+// log in once with the stored password.
 func (c *passwordChange) askIfUnlockedThenTest(ctx context.Context) (step, error) {
 	if err := c.askIfRecentlyUnlocked(ctx); err != nil || c.inUnlockWait() {
 		return c.recordUnlockWait, err
@@ -63,9 +66,10 @@ func (c *passwordChange) askIfUnlockedThenTest(ctx context.Context) (step, error
 // testStored logs in once with the stored password.
 func (c *passwordChange) testStored(ctx context.Context) (step, error) { return c.verify(ctx, false) }
 
-// verify logs in once with the stored password. If unlocked is set, an unlock has reset Oracle's count of failed logins.
+// verify makes the engine log in once with the stored password. The argument unlocked says that the user is known to have been unlocked,
+// which resets Oracle's count of failed logins, so the person need not confirm such a reset.
 func (c *passwordChange) verify(ctx context.Context, unlocked bool) (step, error) {
-	// Try without count_reset first. If the guard allows no login, the engine's warning names the field that stands in the way.
+	// Try a release without count_reset first. If the lockout guard denies the login, the engine's warning names the relevant field.
 	warnings, err := c.release(ctx, false)
 	if warningsMentionField(warnings, "count_reset") {
 		if !unlocked {
@@ -77,7 +81,8 @@ func (c *passwordChange) verify(ctx context.Context, unlocked bool) (step, error
 		}
 		warnings, err = c.release(ctx, true)
 	}
-	if warningsMentionField(warnings, "operator_login_budget") { // the engine's own budget may still allow the login
+	// The operators' budget of failed logins is used up. A check counts against the engine's budget, which may still allow a login.
+	if warningsMentionField(warnings, "operator_login_budget") {
 		_, err = c.triggerOracleLogin(ctx, "check", nil)
 	}
 
@@ -98,12 +103,13 @@ func (c *passwordChange) verify(ctx context.Context, unlocked bool) (step, error
 	return c.askHowToContinue, nil
 }
 
-// warningsMentionField reports whether a warning names a field. Warnings have no codes, so that is how the guard's denials differ.
+// warningsMentionField reports whether one of the warnings contains the name of field. Warnings have no codes, so the field's name is the
+// only way to tell the lockout guard's denials apart.
 func warningsMentionField(warnings []string, field string) bool {
 	return slices.ContainsFunc(warnings, func(w string) bool { return strings.Contains(w, field) })
 }
 
-// loginAccepted reports whether the answer to a release or check shows that it has logged in.
+// loginAccepted reports whether s, the response to a release or a check, shows that Oracle accepted the login.
 func loginAccepted(s estate.Status) bool {
 	lastCheckWorked := s.LastSuccess != nil && s.LastCheck != nil && s.LastSuccess.Equal(*s.LastCheck)
 	return lastCheckWorked && !s.CheckInconclusive && !s.PasswordRefused && s.RotationPhase == account.PhaseIdle

@@ -182,7 +182,8 @@ func addressProblem(text string, socketSchemes ...string) string {
 	return ""
 }
 
-// mustBeOneOfText returns the error text "must be a, b or c" for a word that is not in list. If the word looks like a typo, it adds a suggestion.
+// mustBeOneOfText returns the error text "must be a, b or c" for a word that is not in list. If the word looks like a typo, it adds a
+// suggestion.
 func mustBeOneOfText[T ~string](word T, list []T) string {
 	texts := make([]string, len(list))
 	for i, item := range list {

@@ -91,7 +91,7 @@ func (r Receiver) typeFaults(key string) []Fault {
 // urlFaults returns the mistake in url and url_file, if any. A type takes only url_file, only url, or exactly one of the two.
 func (r Receiver) urlFaults(key string, rules typeRules) []Fault {
 	takesOnlyFile := rules.urlIsSecret
-	takesOnlyURL := rules.urlRule == optional // PagerDuty, whose secret is the routing key
+	takesOnlyURL := rules.urlRule == optional // true for PagerDuty, whose URL is no secret because it uses a routing key
 	needsOne := rules.urlRule == required
 	bothOrNeither := (r.URL == "") == (r.URLFile == "")
 	switch {

@@ -21,7 +21,7 @@ type Config struct {
 	LogFormat     string     `yaml:"log_format"`      // one of LogFormats
 	Receivers     []Receiver `yaml:"receivers"`
 	Proxies       []Proxy    `yaml:"proxies"`
-	// HeartbeatURLFile is an optional file with the secret address that the daemon calls once a minute while it works.
+	// HeartbeatURLFile is an optional file with the secret URL of a monitoring service, which the daemon calls once a minute while it works.
 	HeartbeatURLFile string `yaml:"heartbeat_url_file"`
 
 	origin *origin
@@ -35,7 +35,7 @@ type Vault struct {
 	Auth      Auth   `yaml:"auth"`
 }
 
-// Auth configures the login to Vault. The allowed and required keys of each method are listed in method.go.
+// Auth configures the login to Vault. Which keys are allowed or required depends on Method; see AuthMethod.allowedKeys and requiredKeys.
 type Auth struct {
 	Method AuthMethod `yaml:"method"`
 	// Mount is the path of the auth method, without "auth/". It defaults to the method's name.

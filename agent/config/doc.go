@@ -5,5 +5,5 @@
 //
 //	c, err := config.Load("/etc/oracle-financials-agent/agent.yaml", os.Getenv)
 //	if err != nil { … } // every fault on a line of its own: file:line: key: what to do
-//	err = c.Validate()  // also checks the named files
+//	err = c.ValidateValuesAndFiles() // also checks the named files
 package config

@@ -23,7 +23,7 @@ type Flag struct {
 	Value string
 }
 
-// readFlags applies the flags. It follows fillDefaults, because --mount does not change the mount of a proxy.
+// readFlags applies the flags. It must run after fillDefaults, so that a proxy's default mount is not taken from the flag --mount.
 func (c *Config) readFlags(flags []Flag) []Fault {
 	var faults []Fault
 	for _, flag := range flags {

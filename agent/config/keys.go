@@ -54,7 +54,8 @@ func (t *yamlDecoder) addUnknownKeyFault(section string, name *yaml.Node, of ref
 		t.addFault(name, key, "%s", sentence)
 		return
 	}
-	if of == reflect.TypeFor[Receiver]() && slices.Contains(keysOfType[Match](), written) { // names is no misspelling of name
+	// Look for keys of Match before misspellings, or "names" would be reported as a misspelling of "name".
+	if of == reflect.TypeFor[Receiver]() && slices.Contains(keysOfType[Match](), written) {
 		t.addFault(name, key, "is in the wrong place: indent it under match")
 		return
 	}
@@ -63,7 +64,8 @@ func (t *yamlDecoder) addUnknownKeyFault(section string, name *yaml.Node, of ref
 		return
 	}
 
-	// In a match, a key such as mounts is meant as a criterion. Moving it would change what the agent watches.
+	// Under match, a key such as mounts is meant as a filter for the receiver. Do not advise moving it to the section that has such a key,
+	// because there it would change what the agent watches.
 	isCriterion := of == reflect.TypeFor[Match]() && !slices.Contains(keysOfType[Receiver](), written)
 	if !isCriterion && slices.Contains(keysOfType[Config](), written) {
 		t.addFault(name, key, "is in the wrong place: move it to the top level, without indentation")

@@ -50,7 +50,7 @@ func read(path string) ([]byte, error) {
 	return text, nil
 }
 
-// parse implements Load for the contents of a file.
+// parse returns the configuration from text, the environment, the defaults and the flags. It is the part of Load after the file is read.
 func parse(file string, text []byte, environ func(string) string, flags ...Flag) (Config, error) {
 	c := Defaults()
 	c.origin = &origin{file: file, lines: map[string]int{}, sources: map[string]string{}}

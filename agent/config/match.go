@@ -8,17 +8,19 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// Match limits a receiver to the integrations that match a pattern in each of its lists. The patterns are those of the bulk commands.
+// Match limits a receiver to the integrations that match a pattern in each of its lists. As in the bulk commands, * in a pattern matches
+// any text, and ? matches one character.
 type Match struct {
 	Names  []string `yaml:"names"` // NAME or MOUNT/NAME
 	Pods   []string `yaml:"pods"`  // URLs or hosts
 	Owners []string `yaml:"owners"`
 }
 
-// IsZero reports whether m has no list, so that its receiver hears of everything.
+// IsZero reports whether all of m's lists are omitted, so that its receiver is notified about every integration.
 func (m Match) IsZero() bool { return m.Names == nil && m.Pods == nil && m.Owners == nil }
 
-// matchFaults returns the errors in each receiver's match, and one if some problem could lack a receiver.
+// matchFaults returns the errors in each receiver's match. If a match is used, it also requires a receiver that gets the warnings and
+// critical problems of all integrations, because some problems could otherwise reach nobody.
 func (c Config) matchFaults() (faults []Fault) {
 	keyAt := func(i int) string { return fmt.Sprintf("receivers[%d].match", i) }
 	for i, r := range c.Receivers {

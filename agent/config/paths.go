@@ -50,14 +50,15 @@ func (c *Config) paths() []namedPath {
 	return paths
 }
 
-// A path is absolute or begins with a dot and a separator, and has no control characters. On Windows, both slashes are separators.
+// unixPath and windowsPath match a path that is absolute or begins with ./ or ../, and has no control characters. On Windows, both slashes
+// are separators.
 var (
 	unixPath    = regexp.MustCompile(`^\.{0,2}/[^\x00-\x1f\x7f]*$`)
 	windowsPath = regexp.MustCompile(`^(\.{0,2}|[A-Za-z]:)[/\\][^\x00-\x1f\x7f]*$`)
 )
 
-// looksLikeFilePath reports whether text looks like a path on the operating system goos. This rejects a secret that was pasted in place of a path.
-// An error from os.Open would otherwise reveal the secret.
+// looksLikeFilePath reports whether text looks like a path on the operating system goos. This rejects a secret that was pasted in place of
+// a path. An error from os.Open would otherwise reveal the secret.
 func looksLikeFilePath(text, goos string) bool {
 	if goos == "windows" {
 		return windowsPath.MatchString(text)

@@ -26,7 +26,7 @@ const DefaultProxyListen = "127.0.0.1:9721"
 
 // Proxy configures a proxy to one integration's Oracle server, for programs that support only a user name and password.
 type Proxy struct {
-	Integration   string     `yaml:"name"`  // the integration's name
+	Integration   string     `yaml:"name"`
 	Mount         string     `yaml:"mount"` // optional if only one mount is configured
 	Listen        string     `yaml:"listen"`
 	Login         ProxyLogin `yaml:"login"`

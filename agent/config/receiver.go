@@ -52,13 +52,14 @@ type Receiver struct {
 	Username     string   `yaml:"username"` // the login at the mail server; empty if it needs none
 	PasswordFile string   `yaml:"password_file"`
 
-	// With these four keys in place of PasswordFile, Username logs in with a token from OAuth's client credentials grant.
+	// These four keys configure an OAuth login at the mail server, in place of PasswordFile. The agent gets a token by the client
+	// credentials grant, and logs in with it as Username.
 	TokenURL         string `yaml:"token_url"`
 	ClientID         string `yaml:"client_id"`
 	ClientSecretFile string `yaml:"client_secret_file"`
 	Scope            string `yaml:"scope"`
 
-	Match       Match            `yaml:"match"`        // zero if the receiver hears of every integration
+	Match       Match            `yaml:"match"`        // zero if the receiver is notified about every integration
 	MinSeverity account.Severity `yaml:"min_severity"` // less severe problems are not sent
 	// RepeatInterval is the time between reminders of an open problem. Zero disables them.
 	RepeatInterval time.Duration `yaml:"repeat_interval"`
@@ -86,7 +87,7 @@ type typeRules struct {
 	urlIsSecret        bool    // only url_file is allowed
 	secretFileRule     keyRule
 	routingKeyFileRule keyRule
-	emailKeysRule      keyRule // the keys from smtp_server to scope; emailFaults says which of them are required
+	emailKeysRule      keyRule // applies to all e-mail keys, such as smtp_server; emailFaults checks which are required
 }
 
 func (t ReceiverType) rules() (typeRules, bool) {

@@ -56,7 +56,7 @@ func TestInvalidTextIsReportedWithLine(t *testing.T) {
 	}
 }
 
-// A secret may consist of any bytes, so Text removes only byte-order marks.
+// A secret may consist of any bytes, so ToUTF8 removes only byte-order marks.
 func TestTextLeavesBinaryDataUnchanged(t *testing.T) {
 	t.Parallel()
 	for _, raw := range []string{"", "\xc2", "\x31\xf2\x90\xaf\xca\x1a\xc0\x00\x01\x02", "a\x00b", "\x00\x00"} {

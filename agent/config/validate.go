@@ -18,8 +18,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// ValidateValuesAndFiles is like ValidateValues, but also checks the files that the configuration names, so it must run as the agent's user. The daemon
-// uses ValidateValues at startup, because a token file may be created later.
+// ValidateValuesAndFiles is like ValidateValues, but also checks the files that the configuration names, so it must run as the agent's
+// user. The daemon uses ValidateValues at startup, because a token file may be created later.
 func (c Config) ValidateValuesAndFiles() error {
 	faults := c.faults()
 	var ofFiles []Fault
@@ -36,8 +36,8 @@ func (c Config) ValidateValuesAndFiles() error {
 	return invalid(append(faults, withoutSameKeyFaults(ofFiles, faults)...)...)
 }
 
-// ValidateSigningSecrets applies check to the content of each secret_file, and leaves unreadable files to ValidateValuesAndFiles. It is not part of
-// Validate, so that one receiver's secret does not prevent a reload.
+// ValidateSigningSecrets applies check to the content of each secret_file. It skips unreadable files, which ValidateValuesAndFiles reports.
+// It is separate from that method, so that one receiver's invalid secret does not prevent a reload.
 func (c Config) ValidateSigningSecrets(check func(secret.Value) error) error {
 	var faults []Fault
 	for i, r := range c.Receivers {
@@ -72,7 +72,7 @@ func (c Config) fileProblem(key, path string) string {
 		return problem
 	}
 
-	// The files of a proxy are checked by their key within its section.
+	// Remove the prefix "proxies[N].", so that the cases below apply to the files of every proxy.
 	if strings.HasPrefix(key, "proxies[") {
 		_, key, _ = strings.Cut(key, ".")
 	}

@@ -47,9 +47,9 @@ func New(vault Vault) *Client { return &Client{vault: vault} }
 
 // SetQuotaWait makes each request wait for up to maxWait if a rate limit quota of Vault refuses it. It must be called before the first
 // request. If onQuotaWait is not nil, it is called whenever requests begin to wait.
-func (e *Client) SetQuotaWait(maxWait time.Duration, onPause func()) *Client {
+func (e *Client) SetQuotaWait(maxWait time.Duration, onQuotaWait func()) *Client {
 	e.maxQuotaWait = maxWait
-	e.onQuotaWait = onPause
+	e.onQuotaWait = onQuotaWait
 	return e
 }
 

@@ -46,7 +46,7 @@ type request struct {
 	body                       map[string]any
 }
 
-// serve starts a fake Vault with TLS. It returns an engine that uses it, the engine's session, and the requests received.
+// serve starts a fake Vault with TLS. It returns an engine.Client that uses it, the client's session, and the requests received.
 func serve(t *testing.T, answer http.HandlerFunc) (*engine.Client, *fakeSession, *[]request) {
 	t.Helper()
 	requests := &[]request{}
@@ -119,7 +119,8 @@ func TestRequestsAndResponses(t *testing.T) {
 	}{
 		"first page of a report": {report, func(e *engine.Client) error {
 			got, err := e.Report(t.Context(), "oracle-financials", "", "")
-			if err == nil && (got.Revision != "A-1" || !got.Full || got.Statuses[0].LastEventSeq != 9007199254740993 || got.Statuses[0].Mount != "oracle-financials") {
+			if err == nil && (got.Revision != "A-1" || !got.Full || got.Statuses[0].LastEventSeq != 9007199254740993 ||
+				got.Statuses[0].Mount != "oracle-financials") {
 				err = fmt.Errorf("got %+v", got)
 			}
 			return err

@@ -41,7 +41,7 @@ const (
 type Fault struct { //nolint:errname // the agent's output calls failed requests faults
 	Kind       FaultKind
 	Text       string // one sentence that says what went wrong and what to do
-	HTTPStatus int    // the HTTP status, or 0 if there was no response
+	HTTPStatus int    // 0 if there was no response
 	// Details are set for a fault of kind Refused. Engines of earlier versions send no code.
 	usererror.Details
 	cause error
@@ -67,7 +67,7 @@ func FaultOf(err error) Fault {
 	return Fault{}
 }
 
-// IsRotationFailureIn reports whether the fault is the failed rotation that the status shows.
+// IsRotationFailureIn reports whether f describes the same rotation failure as the last one that s records.
 func (f *Fault) IsRotationFailureIn(s estate.Status) bool {
 	if f.Code == "" {
 		return f.Kind == Refused && quotesRotationError(f.Text, s.RotationError)
@@ -149,9 +149,11 @@ func (c call) errorResponseFault(response *api.ResponseError) *Fault {
 		return fail(NotFound, "%s responded, but not like this engine: "+
 			"check the mount, and check that the engine's version supports %s", c.mount, c.firstSegment())
 	case response.StatusCode == http.StatusBadRequest && message != "":
-		return fail(Refused, "%s", strings.TrimSuffix(vaultauth.LongResponseText(response), usererror.FileHint)) // the hint is for the vault command
+		// Remove the hint about password=@FILE, because only the vault command has that syntax.
+		return fail(Refused, "%s", strings.TrimSuffix(vaultauth.LongResponseText(response), usererror.FileHint))
 	case vaultauth.MayBeAuditFailure(response) && (c.capability == "update" || c.capability == "patch"):
-		// Before a write, Vault asks the plugin whether the entry exists. It hides why that failed, but tells it to a read.
+		// Before a write, Vault asks the plugin whether the entry exists. If the plugin cannot run, Vault reports only an internal error,
+		// as for an audit failure. For a read it reports the real cause, so only writes need this advice.
 		const pluginAdvice = "if the log names the plugin instead, check the plugin's file and its checksum"
 		return fail(Broken, "Vault returned 500 for %s (%s): %s; %s", c.fullPath(), message, vaultauth.AuditAdvice, pluginAdvice)
 	case vaultauth.MayBeAuditFailure(response):

@@ -181,7 +181,9 @@ func TestFaultKindAndAdvice(t *testing.T) {
 		})
 	}
 
-	for _, kind := range []engine.FaultKind{engine.Unreachable, engine.Sealed, engine.StandbyNode, engine.Denied, engine.NotFound, engine.Refused, engine.Broken} {
+	for _, kind := range []engine.FaultKind{
+		engine.Unreachable, engine.Sealed, engine.StandbyNode, engine.Denied, engine.NotFound, engine.Refused, engine.Broken,
+	} {
 		if !reached[kind] {
 			t.Errorf("no case is of the kind %s", kind)
 		}

@@ -8,8 +8,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// This file has this package's matches on the wording of a response. Each is needed because Vault, or an engine of an earlier version,
-// gives no code for the case. TestReleasedPhrasesStay in package backend lists the engine's phrases that any package matches.
+// This file holds all functions of this package that recognize a response by its wording. Each is needed because Vault, or an engine of an
+// earlier version, gives no error code for the case. TestReleasedPhrasesStay in package backend lists the engine's phrases on which any
+// package depends.
 
 // saysInvalidToken reports whether Vault's 403 is about the token itself, not about its policies.
 func saysInvalidToken(message string) bool { return strings.Contains(message, "invalid token") }
@@ -19,7 +20,8 @@ func saysNoMount(message string) bool { return strings.Contains(message, "no han
 
 var noResultWarning = regexp.MustCompile(`^(no login was sent|no check was made|the check had no result)`)
 
-// saysCheckHadNoResult reports whether an engine without the field no_result warns that a check verified nothing.
+// saysCheckHadNoResult reports whether one of the warnings says that a check verified nothing. It is needed for engines of earlier
+// versions, whose response lacks the field no_result.
 func saysCheckHadNoResult(warnings []string) bool {
 	return slices.ContainsFunc(warnings, noResultWarning.MatchString)
 }

@@ -9,7 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/vaultauth"
 )
 
-// PageSize is the largest number of statuses in a page of the report. It is the engine's default, and yields about 1 MB.
+// PageSize is the largest number of statuses in a page of the report. It is the engine's default, and a full page is about 1 MB.
 const PageSize = 500
 
 // smallestPage is the smallest page size that Report tries. Vault fails a request whose response is too large for its audit log, so Report
@@ -44,7 +44,8 @@ func (e *Client) pageSize(mount string) int {
 }
 
 func (e *Client) page(ctx context.Context, mount, since, after string, size int) (estate.ReportPage, error) {
-	// PageSize is the engine's default. A poll omits it, because Vault's audit log records a hash of each parameter twice.
+	// A request for changes omits the limit if it is the engine's default. The daemon sends that request at every poll, and Vault's audit
+	// log records a hash of each parameter twice.
 	query := url.Values{}
 	if since == "" || size != PageSize {
 		query.Set("limit", strconv.Itoa(size))

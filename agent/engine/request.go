@@ -182,11 +182,12 @@ func (c call) exchange(ctx context.Context, client *api.Client, query url.Values
 
 	text, readErr := io.ReadAll(response.Body)
 	if namespace := namespaceOf(client); namespace != "" {
-		// The commands in the engine's advice begin with the namespace, which a shell with VAULT_NAMESPACE would add again.
+		// Remove the namespace from the paths in the commands that the engine suggests. In a shell with VAULT_NAMESPACE set, they would
+		// otherwise name the namespace twice.
 		text = []byte(shell.Mount(c.mount).WithoutNamespace(string(text), namespace))
 	}
 
-	// Only a write may be answered without a body.
+	// An empty body is valid in response to a write. For a read it is decoded anyway, which yields an error.
 	var decoded reply
 	if readErr == nil && (len(text) > 0 || !isWrite) {
 		readErr = json.Unmarshal(text, &decoded)
@@ -195,12 +196,14 @@ func (c call) exchange(ctx context.Context, client *api.Client, query url.Values
 		decoded.Data = nil
 	}
 	if refusal, ok := errors.AsType[*api.ResponseError](err); ok && refusal.Errors == nil && decoded.Warnings != nil {
-		refusal.Errors = []string{} // KV's 404 has only warnings, and must not be taken for a load balancer's
+		// A 404 of the KV engine may have warnings but no list of errors. Add an empty list, because a response without one is assumed not
+		// to come from Vault, but from something like a load balancer.
+		refusal.Errors = []string{}
 	}
 	return decoded, cmp.Or(err, readErr)
 }
 
-// revealed returns a copy of body that has the text of each secret.
+// revealed returns a copy of body in which each secret.Value is replaced by its plain text.
 func revealed(body Fields) Fields {
 	plain := maps.Clone(body)
 	for name, value := range body {

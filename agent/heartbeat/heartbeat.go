@@ -20,15 +20,16 @@ import (
 const (
 	// period is the time between the starts of two calls, successful or not.
 	period = time.Minute
-	// recheckInterval is the time between two looks at the daemon while a call is due.
+	// recheckInterval is how often the daemon's state is read again while the heartbeat is withheld or turned off.
 	recheckInterval = time.Second
-	// logAfter is how long a call is withheld before the reason is logged. It covers the first read after a start or a reload.
+	// logAfter is how long a heartbeat is withheld before the reason is logged. The delay avoids a warning while the daemon reads the
+	// mounts for the first time after a start or a reload.
 	logAfter = 15 * time.Second
 	// pollGracePeriod is how long a poll may take before the mount's data counts as stale. The daemon allows a minute for each request.
 	pollGracePeriod = 2 * time.Minute
 )
 
-// Source is the daemon.
+// Source provides the daemon's current configuration and its last known state of the mounts and receivers.
 type Source interface {
 	Config() config.Config
 	Snapshot() estate.Snapshot
@@ -52,15 +53,16 @@ type heartbeat struct {
 	log    hclog.Logger
 
 	withheldSince time.Time       // when the due call was first withheld, or zero
-	accepted      bool            // a call was accepted, and no fault was logged since
+	accepted      bool            // the monitoring service accepted a call, and no fault was logged since
 	logged        map[string]bool // the faults that were logged since the last accepted call
 }
 
-// sendOrWithhold makes the call that is due, if it may, and returns the time of the next step.
+// sendOrWithhold calls the monitoring service, unless the heartbeat is turned off or the daemon might fail to report a problem. It returns
+// the time at which it should run again.
 func (h *heartbeat) sendOrWithhold(ctx context.Context, now time.Time) time.Time {
-	// A reload may turn the heartbeat on again, which is then logged like a first start.
 	cfg := h.source.Config()
 	if cfg.HeartbeatURLFile == "" {
+		// Reset the state, so that the results are logged as after a start if a reload turns the heartbeat on again.
 		h.withheldSince = time.Time{}
 		h.accepted = false
 		clear(h.logged)
@@ -82,7 +84,8 @@ func (h *heartbeat) sendOrWithhold(ctx context.Context, now time.Time) time.Time
 	return now.Add(period)
 }
 
-// logResult logs the result of a call, unless that was logged before or the agent is stopping.
+// logResult logs the result of a call to the monitoring service. It omits a result that was already logged, and a failure while the agent
+// is stopping.
 func (h *heartbeat) logResult(ctx context.Context, err error) {
 	if err == nil {
 		if !h.accepted {
@@ -103,7 +106,7 @@ func (h *heartbeat) logResult(ctx context.Context, err error) {
 	}
 }
 
-// markFaultIfNew records a fault, and reports whether it has yet to be logged.
+// markFaultIfNew records a fault, and reports whether this is its first occurrence since the last accepted call, so that it should be logged.
 func (h *heartbeat) markFaultIfNew(fault string) bool {
 	known := h.logged[fault]
 	h.logged[fault] = true
@@ -111,9 +114,11 @@ func (h *heartbeat) markFaultIfNew(fault string) bool {
 	return !known
 }
 
-// reasonToWithhold says why the daemon might fail to report a problem, or returns "". The text stays the same while the cause lasts.
+// reasonToWithhold returns why the daemon might fail to report a problem, in which case no heartbeat is sent, or "" if there is no such
+// reason. The text stays the same while the cause lasts, so that it is logged only once.
 func reasonToWithhold(s estate.Snapshot, interval time.Duration, now time.Time) string {
-	staleAfter := interval + interval/10 + pollGracePeriod // the daemon delays its second poll by up to a tenth of the interval
+	// The daemon's random jitter can lengthen the time between its first two polls by up to a tenth of the interval.
+	staleAfter := interval + interval/10 + pollGracePeriod
 	for _, mount := range s.Mounts {
 		switch {
 		case !mount.Up:
