@@ -26,9 +26,9 @@ const (
 	RotationOverdue    Reason = "rotation_overdue"    // a scheduled rotation was late by more than rotationGrace
 	RecordIncomplete   Reason = "record_incomplete"   // the audit record does not cover the whole period
 	AgeAssumed         Reason = "age_assumed"         // a password's real age is unknown, because it was stored without password_set_time
-	AgeCorrected       Reason = "age_corrected"       // a password was too old by a date that an operator withdrew
-	PasswordUnverified Reason = "password_unverified" // Oracle never accepted a stored password, so it may have had an older one
-	NotInvalidated     Reason = "not_invalidated"     // a retired password passed password_max_age, and Oracle may still accept it
+	AgeCorrected       Reason = "age_corrected"       // a password was too old by its stated date, which an operator later corrected
+	PasswordUnverified Reason = "password_unverified" // Oracle never accepted a stored password, so an older one may have been valid
+	NotInvalidated     Reason = "not_invalidated"     // a retired password exceeded password_max_age, and Oracle may still accept it
 	WithinPolicy       Reason = "within_policy"       // every password was replaced in time
 	NoLimit            Reason = "no_limit"            // the policy limits neither age nor rotation
 	NoPassword         Reason = "no_password"         // the integration used only tokens

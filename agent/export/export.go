@@ -124,7 +124,8 @@ func (x Export) writeMount(ctx context.Context, mount estate.Mount, events *tabl
 		return Summary{}, nil, err
 	}
 
-	now := mount.Generated.Add(time.Second) // add a second, because the engine rounds Generated down to whole seconds
+	// The engine rounds Generated down to whole seconds, so add one to include the events of that last second.
+	now := mount.Generated.Add(time.Second)
 	period := Period{From: cmp.Or(x.Period.From, page.CompleteSince), To: clock.Earlier(cmp.Or(x.Period.To, now), now)}
 	if !period.From.Before(period.To) {
 		return Summary{}, nil, fmt.Errorf("the period from %s to %s is empty: correct --from or --to",

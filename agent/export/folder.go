@@ -29,7 +29,7 @@ func (x Export) WriteFolder(ctx context.Context, dir string) ([]Summary, error) 
 	files := map[string]*os.File{}
 	defer func() {
 		for _, file := range files {
-			// Both calls fail harmlessly after the rename.
+			// Clean up the temporary file. If it has been renamed, Close and Remove fail harmlessly.
 			_ = file.Close()
 			_ = os.Remove(file.Name())
 		}

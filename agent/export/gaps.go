@@ -13,7 +13,8 @@ import (
 // Gaps lists the times for which the audit record may lack events.
 type Gaps []account.AuditRecordGap
 
-// with adds a gap. It merges gaps that overlap and have the same reason, because one restore can show at every user.
+// with returns gaps with gap added. It merges gaps that overlap and have the same reason, because one restore of Vault's storage can cause a
+// gap to be recorded for every user.
 func (gaps Gaps) with(gap account.AuditRecordGap) Gaps {
 	i := slices.IndexFunc(gaps, func(g account.AuditRecordGap) bool {
 		return g.Reason == gap.Reason && !g.From.After(gap.To) && !gap.From.After(g.To)

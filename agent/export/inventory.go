@@ -45,11 +45,14 @@ type User struct {
 	Roles        []string           `json:"roles,omitempty"`
 	Invalidated  bool               `json:"password_invalidated"`
 
-	LeftIntegrationAt time.Time `json:"removed_time,omitzero"` // when the integration stopped using the user, unless it was deleted with it
+	// LeftIntegrationAt is when the integration stopped using the user. It is zero if the user stayed until the integration was deleted, or
+	// is still in use.
+	LeftIntegrationAt time.Time `json:"removed_time,omitzero"`
 
 	PasswordDateSource string `json:"password_set_source,omitempty"` // the source of PasswordSet
 
-	ClientID         string    `json:"client_id,omitempty"` // set for a client secret, whose age and verdict the row then has
+	// ClientID is set if the integration has a client secret. The age and the verdict in the row then describe that secret.
+	ClientID         string    `json:"client_id,omitempty"`
 	SecretSet        time.Time `json:"client_secret_set_time,omitzero"`
 	SecretMaxAgeDays int64     `json:"client_secret_max_age_days,omitempty"`
 }
@@ -63,7 +66,7 @@ type inventory struct {
 	policyChanges map[string][]Event   // by policy, oldest first
 	latest        map[string]*timeline // the newest timeline for each name; a name can be reused after a deletion
 	timelines     []*timeline
-	gaps          Gaps // those that overlap the period; the missing events may have concerned any integration
+	gaps          Gaps // the gaps that overlap the period; the missing events may have concerned any integration
 	damaged       bool // an event could not be read, and may have concerned any integration
 }
 
@@ -85,8 +88,8 @@ func (v *inventory) ensureTimeline(name string) *timeline {
 	return v.latest[name]
 }
 
-// addPage processes the next audit events. The statuses were read at now, and newer events are kept apart, because the inventory combines
-// the two sources.
+// addPage processes the next audit events. The inventory replays events up to now, when the statuses were read, and ends with those statuses.
+// Later events would be out of order, so they go to addEventNewerThanStatus.
 func (v *inventory) addPage(events []Event, now time.Time) {
 	for _, e := range events {
 		if e.Time.Before(now) {
@@ -112,7 +115,9 @@ func (v *inventory) add(e Event) {
 	}
 }
 
-// addEventNewerThanStatus processes an event that is newer than the statuses were meant to be. A status may already show its credential_version.
+// addEventNewerThanStatus processes an event from after the time of the statuses. It records a gap as usual. For an integration's event, it
+// turns off the comparison of credential_version: a status that was read late may already show the event's version, which would look like
+// missing events.
 func (v *inventory) addEventNewerThanStatus(e Event) {
 	if t := v.latest[e.Name]; e.Kind == account.AuditGap {
 		v.add(e)
@@ -138,7 +143,7 @@ func (v *inventory) recordVersionGap(t *timeline, version, allowedGrowth int64, 
 	}
 }
 
-// addTo processes an event of an integration: first for its timeline, and then for the row of the user that the event names.
+// addTo applies an integration's event to the timeline t, and then to the row of the user that the event names.
 func (v *inventory) addTo(t *timeline, e Event) {
 	switch e.Kind {
 	case account.AuditCreate:
@@ -154,7 +159,8 @@ func (v *inventory) addTo(t *timeline, e Event) {
 	}
 }
 
-// ensureUserRow makes sure that the user of an event has a row, if the event says enough for that.
+// ensureUserRow adds a row for the user that an event names, if the user has none and the event lists the integration's users or records a
+// change of roles. For an invalidation that lists the users, it always judges the time up to the event.
 func (v *inventory) ensureUserRow(t *timeline, e Event) {
 	hasRow := t.rowOf(e.Account) != nil
 	listsUsers := e.Before != nil && len(e.Before.Users) > 0
@@ -168,7 +174,8 @@ func (v *inventory) ensureUserRow(t *timeline, e Event) {
 	}
 }
 
-// addToRow records what an event says about a user's old password, or else counts it if it lies in the period.
+// addToRow updates a user's row with an event. It records whether the user's old password was invalidated or forgotten, and counts the
+// rotations and role changes that lie in the period.
 func (v *inventory) addToRow(r *row, e Event) {
 	switch {
 	case e.Kind == account.AuditInvalidation:
@@ -176,7 +183,7 @@ func (v *inventory) addToRow(r *row, e Event) {
 	case e.changes("password_invalidated"):
 		r.setInvalidated(e.Values["password_invalidated"] != "false" && !e.changes("password", "username"))
 	case e.changes("password_forgotten"):
-		r.lastPasswordSetAt = time.Time{} // an operator has stated that the retired password ended in another way
+		r.lastPasswordSetAt = time.Time{} // an operator has stated that the retired password was made unusable in another way
 	case !v.period.contains(e.Time):
 	case e.Kind == account.AuditRotation && e.Result == account.ResultRotated:
 		r.Rotations++
@@ -187,9 +194,10 @@ func (v *inventory) addToRow(r *row, e Event) {
 	}
 }
 
-// addChange judges the time up to a change, a rotation or a deletion, and then applies that to the timeline.
+// addChange processes the event of a change, a rotation or a deletion. It evaluates compliance up to the event, and then applies the event to
+// the timeline.
 func (v *inventory) addChange(t *timeline, e Event) {
-	// Only a new password or user raises credential_version. Any other growth shows that events are missing.
+	// Only a new password or user raises credential_version, and only by one. Any other increase shows that events are missing.
 	version, _ := e.Version.Int64() // zero if the event has none
 	var allowedGrowth int64
 	if e.Kind == account.AuditRotation || e.changes("password", "username") {
@@ -197,7 +205,7 @@ func (v *inventory) addChange(t *timeline, e Event) {
 	}
 	v.recordVersionGap(t, version, allowedGrowth, e.Time)
 
-	// What the event does not change was the same before it.
+	// If the earlier user name or URL is unknown, take it from the event, unless the event changed it.
 	if t.username == "" && !e.changes("username") {
 		t.username = e.Account
 	}
@@ -212,7 +220,7 @@ func (v *inventory) addChange(t *timeline, e Event) {
 	v.applyFactsAndJudge(t, e.Before, rotatedUser, e.Time)
 	t.apply(e)
 
-	// An event of an earlier release names only the current user.
+	// Events that earlier releases of the engine wrote name only the current user. After a change of users, keep only that one.
 	listsUsers := e.Before != nil && len(e.Before.Users) > 0
 	if e.changes("username", "standby_username") && !listsUsers {
 		t.setUsers([]account.UserAuditFacts{{Username: t.username}})
@@ -222,8 +230,8 @@ func (v *inventory) addChange(t *timeline, e Event) {
 	}
 }
 
-// applyFactsAndJudge evaluates compliance for the interval [t.judged, until], where facts describe the end of the interval and may be nil. It
-// splits the interval at each policy change, so that each part is checked against the limits in effect at the time.
+// applyFactsAndJudge evaluates compliance for the interval [t.judgedUntil, until], where facts describe the end of the interval and may be
+// nil. It splits the interval at each policy change, so that each part is checked against the limits in effect at the time.
 func (v *inventory) applyFactsAndJudge(t *timeline, facts *account.PasswordAuditFacts, rotated string, until time.Time) {
 	users := t.usersOf(facts, rotated)
 	t.setUsers(users)
@@ -274,8 +282,8 @@ func (v *inventory) finish(mount estate.Mount, now time.Time) []User {
 	return users
 }
 
-// mergeStandbyVerdict extends the verdict and the counts of the row that names a standby to both users. If the standby came after the period,
-// it removes the name instead. The rows must be those of one integration.
+// mergeStandbyVerdict merges the verdict and the counts of a pair's standby into the current user's row, which then covers both users. If the
+// standby joined after the period, it clears StandbyUsername instead. The rows must be those of one integration.
 func mergeStandbyVerdict(rows []User) {
 	i := slices.IndexFunc(rows, func(u User) bool { return u.StandbyUsername != "" })
 	if i < 0 {
@@ -315,12 +323,12 @@ func (v *inventory) setFinalVerdict(t *timeline, r *row) bool {
 	return v.period.contains(r.JudgedFrom) && !r.JudgedTo.Before(v.period.From)
 }
 
-// addStatus judges the time since an integration's last event, and copies its status into the rows of its present users.
+// addStatus evaluates compliance from an integration's last event until now, and copies its status into the rows of its present users.
 func (v *inventory) addStatus(t *timeline, status estate.Status, now time.Time) {
 	v.recordVersionGap(t, status.CredentialVersion, 0, now)
 	v.applyFactsAndJudge(t, v.factsOf(status), "", now)
 	t.exists = true
-	t.deleted = time.Time{} // any delete event came from an interrupted deletion
+	t.deleted = time.Time{} // the integration still exists, so any delete event came from an interrupted deletion
 
 	// Former users get the integration's labels too.
 	for _, r := range t.rows {
@@ -337,7 +345,7 @@ func (v *inventory) addStatus(t *timeline, status estate.Status, now time.Time) 
 	}
 }
 
-// factsOf returns the facts that an audit event would have about a status.
+// factsOf converts a status to the facts that an audit event would carry, so that both can be evaluated in the same way.
 func (v *inventory) factsOf(status estate.Status) *account.PasswordAuditFacts {
 	facts := &account.PasswordAuditFacts{
 		Policy:           status.Policy,

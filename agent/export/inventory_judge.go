@@ -10,21 +10,22 @@ import (
 
 // This file judges the users of the inventory by the limits and the schedule of their policy.
 
-// judge evaluates compliance for the interval [t.judged, until], in which the policy had these limits. They are nil if unknown.
+// judge evaluates compliance for the interval [t.judgedUntil, until], and advances t.judgedUntil. The limits are those that the policy had in
+// the interval, or nil if they are unknown.
 func (v *inventory) judge(t *timeline, limits *account.PasswordAuditFacts, until time.Time) {
 	if limits != nil && limits.RotationSchedule != t.schedule {
 		t.schedule = limits.RotationSchedule
 		t.scheduleStart = t.judgedUntil
 	}
 
-	// A row shows the pod's last address in the period, or else the first that is known.
+	// Each row gets the last URL that the pod had in the period. If none is known, it gets the first URL known after the period.
 	for _, r := range t.active {
 		if t.judgedUntil.Before(v.period.To) || r.ServerURL == "" {
 			r.ServerURL = t.serverURL
 		}
 	}
 
-	// Only the part of the interval counts that lies in both the period and the complete record.
+	// Evaluate only the part of the interval that is within the period and for which the audit record is complete.
 	start := clock.Later(t.judgedUntil, clock.Later(v.period.From, v.completeSince))
 	end := clock.Earlier(until, v.period.To)
 	t.judgedUntil = until
@@ -55,10 +56,11 @@ func (v *inventory) judge(t *timeline, limits *account.PasswordAuditFacts, until
 // judgeSchedule compares the time for which applications have had the current password with the rotation schedule.
 func (v *inventory) judgeSchedule(t *timeline, end time.Time) Reason {
 	p := t.active[0].password
-	since := cmp.Or(p.FirstStoredAt, clock.Later(p.SetTime, t.passwordServedSince)) // earlier releases did not record HeldSince
+	// Earlier releases did not record FirstStoredAt. Without it, estimate since when applications have had the password.
+	since := cmp.Or(p.FirstStoredAt, clock.Later(p.SetTime, t.passwordServedSince))
 	switch {
 	case p.SetTime.IsZero() || p.Retired || p.ClientSecret || t.schedule == account.RotationSchedule{}:
-		return NoPassword // the mildest reason
+		return NoPassword // no schedule applies; the least serious reason leaves the row's verdict unchanged
 	case overdue(t.schedule, t.scheduleStart, clock.Later(since, v.completeSince), end):
 		return RotationOverdue
 	case overdue(t.schedule, t.scheduleStart, since, end): // looks overdue, but the audit record starts too late to prove it

@@ -9,14 +9,14 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// A timeline follows one integration from its creation to its deletion.
+// A timeline tracks the users and passwords of one integration, from its creation to its deletion, while its audit events are replayed.
 type timeline struct {
 	name             string
 	created, deleted time.Time
 	exists           bool // the integration exists at the time of the export
 
 	rows   []*row // a row for each time that a user joined the integration
-	active []*row // the users at the time judged: the current one, and then a pair's standby
+	active []*row // the users at judgedUntil: the current one, and then a pair's standby
 
 	judgedUntil         time.Time // compliance has been evaluated up to this time
 	passwordServedSince time.Time // when applications first got the current password; zero if no audit event shows that
@@ -27,7 +27,7 @@ type timeline struct {
 	version     int64 // the credential_version of the last event that had one, or zero
 	versionTime time.Time
 
-	// The remaining fields replace facts that earlier releases did not record.
+	// The remaining fields are inferred from the events, for use where earlier releases of the engine did not record these facts.
 	username, serverURL     string
 	allPasswordsStoredSince time.Time // Vault has held every password of the integration since this time
 }
@@ -37,17 +37,18 @@ type row struct {
 	User
 	joinedIntegrationAt   time.Time // zero if the user joined before the audit record began
 	password              trackedPassword
-	lastPasswordSetAt     time.Time // the date of the user's last password that Vault held, until that is invalidated
+	lastPasswordSetAt     time.Time // the date of the user's last password that Vault held; zero once it is invalidated
 	verifiedPasswordSetAt time.Time // the date of the user's last password that Oracle accepted
 }
 
-// A trackedPassword is judged in hindsight, because an operator or a directory may supply or correct its date long after it was stored.
+// A trackedPassword collects the facts about one password and the limits that applied to it. It is judged only when it ends, or when the
+// export does, because an operator or a directory may supply or correct its date long after it was stored.
 type trackedPassword struct {
 	account.UserAuditFacts             // the latest facts
 	earliestCompliantSetTime time.Time // a password set before this time has exceeded an age limit; zero if no limit has applied
-	hadRotationSchedule      bool      // a rotation schedule has applied
-	storedUntil              time.Time // the last time in the period at which it was stored; zero if none
-	replaced                 time.Time // when a write replaced it; zero otherwise
+	hadRotationSchedule      bool      // a rotation schedule applied to the password at some time in the period
+	storedUntil              time.Time // the last time in the period at which Vault held the password; zero if none
+	replaced                 time.Time // when an operator's write replaced the password; zero if none did
 }
 
 // begin starts the timeline with the event that created the integration.
@@ -62,8 +63,8 @@ func (t *timeline) begin(e Event) {
 	t.versionTime = e.Time
 }
 
-// usersOf returns the facts about each user of the integration. Facts from earlier releases describe only the older password of a pair
-// and name no user, so usersOf applies them to the users that are known from other events.
+// usersOf returns the facts about each user of the integration. Facts that earlier releases recorded name no user and, for a pair, describe
+// only the older password. usersOf copies such facts to each known user: the current one, the one named by rotated, and the active ones.
 func (t *timeline) usersOf(facts *account.PasswordAuditFacts, rotated string) (users []account.UserAuditFacts) {
 	if facts != nil && len(facts.Users) > 0 {
 		return facts.Users
@@ -84,7 +85,7 @@ func (t *timeline) usersOf(facts *account.PasswordAuditFacts, rotated string) (u
 		names = append(names, r.Username)
 	}
 
-	// The current user always counts, even if its name is unknown. The others count once each.
+	// Always include the current user, even if its name is unknown. Skip any other name that is empty or repeated.
 	for i, name := range names {
 		repeated := slices.ContainsFunc(names[:i], func(other string) bool { return sameUser(name, other) })
 		if i == 0 || (name != "" && !repeated) {
@@ -99,7 +100,8 @@ func sameUser(a, b string) bool { return account.IDOf(a, "") == account.IDOf(b, 
 
 func samePod(a, b string) bool { return account.IDOf("", a) == account.IDOf("", b) }
 
-// setUsers makes these the users of the interval that begins at t.judged. It ends the rows of all others, and starts rows for new ones.
+// setUsers sets the integration's active users from t.judgedUntil on. It adds a row for each new user, and marks the rows of users that are
+// not listed as having left.
 func (t *timeline) setUsers(users []account.UserAuditFacts) {
 	var active []*row
 	for _, user := range users {
@@ -142,8 +144,8 @@ func (t *timeline) apply(e Event) {
 	}
 
 	for i, r := range t.active {
-		// A rotation can serve its password before a login has verified it. The row then already has that password, and the result
-		// "rotated" says that Oracle has accepted it. judgeAndClearPassword must know that when it judges the password.
+		// Applications can get a rotation's new password before a login has verified it. The row then already tracks that password, and the
+		// result "rotated" means that Oracle has accepted it. Clear Unverified before judgeAndClearPassword reads it.
 		ownRotation := verified && sameUser(r.Username, e.Account)
 		if ownRotation && r.password.SetSource == account.DateFromEngine {
 			r.password.Unverified = false
@@ -155,25 +157,27 @@ func (t *timeline) apply(e Event) {
 		}
 		ended := e.changes(ownField) || ownRotation
 
-		// A password that a write soon replaces for the same user may have been mistyped, which password.reason allows for.
+		// Record when a write replaced the same user's password. If that was soon after it was stored, trackedPassword.reason may excuse it
+		// as mistyped.
 		sameUsers := !e.changes("username", "standby_username")
 		if ended && e.Kind == account.AuditChange && sameUsers {
 			r.password.replaced = e.Time
 		}
 
-		// Earlier releases did not tell the passwords of a pair apart, so a change of either ends both.
+		// Earlier releases recorded one date for both passwords of a pair, so a change of either ends the tracking of both.
 		if ended || (anyChanged && r.password.FirstStoredAt.IsZero()) {
 			r.judgeAndClearPassword()
 		}
 	}
 
-	// A move keeps the passwords and their dates. Any other change of the host replaces the user with one of the same name on another pod.
+	// A move of the pod keeps the passwords and their dates. If the host changes together with either, the same user name means another user
+	// on another pod, so end the rows of the present users.
 	otherPod := t.serverURL != "" && e.changes("server_url") && !samePod(e.ServerURL, t.serverURL)
 	if otherPod && e.changes("password", "password_set_time") {
 		t.setUsers(nil)
 	}
 
-	// A rotation's user, which may be the standby, is the current one only once the rotation has succeeded.
+	// A rotation event names the user being rotated, which may be the standby. It becomes the current user only if the rotation succeeded.
 	if e.Kind != account.AuditRotation || verified {
 		t.username = cmp.Or(e.Account, t.username)
 	}
@@ -187,34 +191,35 @@ func (r *row) setInvalidated(invalidated bool) {
 	}
 }
 
-// updatePasswordFacts records the facts about the user's password in the next interval. Vault has held every password of the
-// integration since allPasswordsStoredSince, which stands in for a HeldSince that earlier releases did not record.
-func (r *row) updatePasswordFacts(facts account.UserAuditFacts, allHeldSince time.Time) {
+// updatePasswordFacts records the facts about the user's password for the next interval to be judged. allPasswordsStoredSince is the time
+// since which Vault has held every password of the integration. It stands in for FirstStoredAt, which earlier releases did not record.
+func (r *row) updatePasswordFacts(facts account.UserAuditFacts, allPasswordsStoredSince time.Time) {
 	switch {
 	case facts.SetTime.IsZero() && !r.lastPasswordSetAt.IsZero(): // an earlier release retired the password and forgot its date
 		facts.SetTime = r.lastPasswordSetAt
 		facts.Retired = true
-	case !facts.SetTime.IsZero() && facts.FirstStoredAt.IsZero() && !allHeldSince.IsZero(): // it is at least as old as Vault has held it
-		facts.SetTime = clock.Earlier(facts.SetTime, allHeldSince)
+	case !facts.SetTime.IsZero() && facts.FirstStoredAt.IsZero() && !allPasswordsStoredSince.IsZero():
+		// The password was set no later than the time since which Vault has held it.
+		facts.SetTime = clock.Earlier(facts.SetTime, allPasswordsStoredSince)
 	}
 
-	// An invalidation ends a password that Vault no longer has. It says nothing about one that is stored.
+	// An invalidation applies only to a password that Vault no longer holds, so a stored password clears the flag.
 	hasStoredPassword := !facts.SetTime.IsZero() && !facts.Retired
 	if hasStoredPassword {
 		r.Invalidated = false
 	}
 
-	// If the facts are about another password, or none, the earlier one can be judged.
+	// If the facts describe another password, or none, the tracked password has ended and can be judged.
 	before := r.password.UserAuditFacts
 	replaced := !before.FirstStoredAt.IsZero() && !before.FirstStoredAt.Equal(facts.FirstStoredAt)
 	fromEarlierRelease := before.FirstStoredAt.IsZero() && !before.SetTime.IsZero()
 	if replaced || before.Retired != facts.Retired || facts.SetTime.IsZero() {
 		r.judgeAndClearPassword()
 	} else if fromEarlierRelease {
-		// Earlier releases let a write replace the date, so judge the time until now by the date that it had.
+		// In earlier releases, a write could overwrite a password's date, so judge the age so far by the previous date.
 		r.judgeAge()
 
-		// An assumed date must not make a password younger than its known date did.
+		// If an assumed date replaces a known one, keep the earlier of the two, so that the password does not appear younger.
 		if before.SetSource != account.DateAssumed && facts.SetSource == account.DateAssumed {
 			facts.SetTime = clock.Earlier(before.SetTime, facts.SetTime)
 			facts.SetSource = before.SetSource
@@ -223,12 +228,13 @@ func (r *row) updatePasswordFacts(facts account.UserAuditFacts, allHeldSince tim
 
 	r.password.UserAuditFacts = facts
 	r.lastPasswordSetAt = facts.SetTime
-	if facts.ClientSecret { // it does not stay behind as a retired password
+	if facts.ClientSecret { // a removed client secret must not be taken for a retired password later
 		r.lastPasswordSetAt = time.Time{}
 	}
 }
 
-// recordPolicyLimitsUntil records that the password was stored with this age limit and schedule until end, which is in the period.
+// recordPolicyLimitsUntil records that Vault held the password until end, and that this age limit and schedule applied to it. The time end
+// must be in the period.
 func (r *row) recordPolicyLimitsUntil(end time.Time, maxAgeSeconds int64, schedule account.RotationSchedule) {
 	p := &r.password
 	p.storedUntil = end
@@ -238,14 +244,16 @@ func (r *row) recordPolicyLimitsUntil(end time.Time, maxAgeSeconds int64, schedu
 	}
 }
 
-// judgeAge records the age that the password has reached by its latest date, and whether that exceeded a limit.
+// judgeAge updates OldestDays with the password's age, computed from the most recently recorded SetTime. It gives the row the reason
+// PasswordTooOld if that age exceeded a limit.
 func (r *row) judgeAge() {
 	p := r.password
 	if p.storedUntil.IsZero() || p.SetTime.IsZero() || p.Retired {
 		return
 	}
 	r.OldestDays = max(r.OldestDays, int(p.storedUntil.Sub(p.SetTime)/account.Day))
-	if p.SetTime.Before(p.earliestCompliantSetTime) { // also correct if the date is an estimate: the password is at least that old
+	// An estimated SetTime is enough for this verdict, because the password is at least that old.
+	if p.SetTime.Before(p.earliestCompliantSetTime) {
 		r.Reason = graver(r.Reason, PasswordTooOld)
 	}
 }
@@ -262,11 +270,13 @@ func (r *row) judgeAndClearPassword() {
 	r.password = trackedPassword{}
 }
 
-// reason returns the reason for the verdict on a password, unless it was too old. The argument is row.verifiedPasswordSetAt.
-func (p trackedPassword) reason(verifiedSet time.Time) Reason {
-	// A password that never logged in and was soon replaced was mistyped. Oracle then still had the last one that it accepted.
+// reason returns the reason for the verdict on a password, except for PasswordTooOld, which judgeAge decides. verifiedPasswordSetAt is the
+// date of the user's last password that Oracle accepted, or zero.
+func (p trackedPassword) reason(verifiedPasswordSetAt time.Time) Reason {
+	// A password that Oracle never accepted and that was soon replaced counts as mistyped. Oracle then still had the last password that it
+	// accepted, so the mistake is excused only if that password was not too old.
 	mistyped := p.Unverified && !p.replaced.IsZero() && p.replaced.Sub(p.FirstStoredAt) <= account.CorrectionWindow &&
-		(verifiedSet.IsZero() || !verifiedSet.Before(p.earliestCompliantSetTime))
+		(verifiedPasswordSetAt.IsZero() || !verifiedPasswordSetAt.Before(p.earliestCompliantSetTime))
 	limited := !p.earliestCompliantSetTime.IsZero() || p.hadRotationSchedule
 	switch {
 	case p.SetTime.IsZero():

@@ -7,17 +7,17 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/oneshot"
 )
 
-// Check checks each integration in Oracle, and returns the answers in the same order. The run function executes the checks.
+// Check checks each integration in Oracle, and returns the results in the same order. The run function executes the checks.
 func Check(ctx context.Context, e oneshot.Engine, selected []estate.Status, run func(context.Context, []Task) []Result) []oneshot.StatusResult {
-	answers := make([]oneshot.StatusResult, len(selected))
-	tasks := make([]Task, len(answers))
+	statusResults := make([]oneshot.StatusResult, len(selected))
+	tasks := make([]Task, len(statusResults))
 	for i, status := range selected {
-		answers[i].IntegrationRef = oneshot.IntegrationRef{Mount: status.Mount, Name: status.Name}
+		statusResults[i].IntegrationRef = oneshot.IntegrationRef{Mount: status.Mount, Name: status.Name}
 		tasks[i] = Task{
 			Name: status.Name,
 			Pod:  status.ServerURL,
 			Run: func(ctx context.Context, _ bool) Result {
-				answers[i] = oneshot.Check(ctx, e, answers[i].IntegrationRef)
+				statusResults[i] = oneshot.Check(ctx, e, statusResults[i].IntegrationRef)
 				return Result{Outcome: Done}
 			},
 		}
@@ -25,8 +25,8 @@ func Check(ctx context.Context, e oneshot.Engine, selected []estate.Status, run 
 
 	for i, result := range run(ctx, tasks) {
 		if result.Outcome != Done {
-			answers[i].Fault = "was not checked, because " + oneshot.WhyEnded(ctx)
+			statusResults[i].Fault = "was not checked, because " + oneshot.WhyEnded(ctx)
 		}
 	}
-	return answers
+	return statusResults
 }

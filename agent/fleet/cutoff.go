@@ -43,8 +43,8 @@ func WaitPast(ctx context.Context, cutoff, now time.Time) {
 
 func stamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
-// newPasswordEventKinds returns the kind of each event that stored a new password after the cutoff, oldest first. It looks for an increase in the
-// credential version, because a rotation event may only verify a password that was stored earlier.
+// newPasswordEventKinds returns the kind of each event that stored a new password after the cutoff, oldest first. It looks for an increase in
+// the credential version, because a rotation event may only verify a password that was stored earlier.
 func newPasswordEventKinds(history []estate.Event, cutoff time.Time) []account.EventKind {
 	history = slices.SortedFunc(slices.Values(history), func(a, b estate.Event) int { return cmp.Compare(a.Seq, b.Seq) })
 	var kinds []account.EventKind
@@ -60,7 +60,8 @@ func newPasswordEventKinds(history []estate.Event, cutoff time.Time) []account.E
 // in turn, so a count of two means that both passwords are new. If events are missing from the history, the count may be too low, but never
 // too high.
 func rotationsSince(s estate.Status, history []estate.Event, cutoff time.Time) int {
-	if s.LastRotation == nil || !s.LastRotation.After(cutoff) || passwordRefused(s) || isRotatedPasswordUnverified(s) || passwordPredatesCutoff(s, s.Username, cutoff) {
+	if s.LastRotation == nil || !s.LastRotation.After(cutoff) || passwordRefused(s) || isRotatedPasswordUnverified(s) ||
+		passwordPredatesCutoff(s, s.Username, cutoff) {
 		return 0
 	}
 
@@ -72,15 +73,17 @@ func rotationsSince(s estate.Status, history []estate.Event, cutoff time.Time) i
 		}
 	}
 
-	// The history does not show what happened to the standby's password after its rotation.
-	if side, standby := rotatingAccount(s); side == account.SideStandby && (passwordRefused(standby) || passwordPredatesCutoff(s, standby.Username, cutoff)) {
+	// The history does not show whether the standby still has the password from its rotation. If that password is refused or predates the
+	// cutoff, count only the current account's rotation.
+	if side, standby := rotatingAccount(s); side == account.SideStandby &&
+		(passwordRefused(standby) || passwordPredatesCutoff(s, standby.Username, cutoff)) {
 		return min(count, 1)
 	}
 	return count
 }
 
-// passwordPredatesCutoff reports whether Vault first held the stored password of a user at or before the cutoff, even if it was stored again since.
-// An older engine does not say, and then only the history counts.
+// passwordPredatesCutoff reports whether Vault first held the stored password of a user at or before the cutoff, even if it was stored again
+// since. It returns false for an older engine, which does not report that time; callers then rely on the history alone.
 func passwordPredatesCutoff(s estate.Status, username string, cutoff time.Time) bool {
 	return slices.ContainsFunc(s.Users, func(user account.UserAuditFacts) bool {
 		return user.Username == username && !user.FirstStoredAt.IsZero() && !user.FirstStoredAt.After(cutoff)
@@ -92,7 +95,8 @@ func passwordRefused(s estate.Status) bool {
 	return s.RefusedLogins > 0 && s.State == account.StateRejected && s.Reason != account.ReasonUnlockedWaiting
 }
 
-// isRotatedPasswordUnverified reports whether the last rotation stored a password that has not logged in. Oracle may then still have the old one.
+// isRotatedPasswordUnverified reports whether the last rotation stored a password that has not logged in. Oracle may then still have the old
+// one.
 func isRotatedPasswordUnverified(s estate.Status) bool {
 	return s.RotationError != "" && (s.LastSuccess == nil || s.LastSuccess.Before(*s.LastRotation))
 }

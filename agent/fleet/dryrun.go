@@ -13,9 +13,9 @@ type Send func(ctx context.Context, mount, path string, fields engine.Fields, ou
 
 const noDryRunWarning = "this version of the engine has no dry run, so the values, the mount's rules and the lockout guard were not checked"
 
-// DryRun returns a Send that lets the engine check a request without carrying it out. The path and the capability stay the same, so
-// Vault's policies decide as for the real request. An older engine refuses the field dry_run. The result is then a warning, and out
-// stays unchanged.
+// DryRun returns a Send that makes the engine validate a request without carrying it out. The request keeps its path and needs the same
+// capability, so Vault policies permit or deny it like the real one. If an older engine rejects the field dry_run, the Send returns a warning
+// and leaves out unchanged.
 func DryRun(send Send) Send {
 	return func(ctx context.Context, mount, path string, fields engine.Fields, out any) ([]string, error) {
 		body := engine.Fields{"dry_run": true}
@@ -28,7 +28,8 @@ func DryRun(send Send) Send {
 	}
 }
 
-// planRotation returns planned, unless the engine would refuse the integration's next rotation without asking Oracle.
+// planRotation sends a dry run of the integration's next rotation, which does not contact Oracle. It returns a failure if the engine refuses
+// the request, and otherwise planned with the engine's warnings.
 func planRotation(ctx context.Context, e *engine.Client, s estate.Status, planned Result) Result {
 	warnings, err := DryRun(e.Write)(ctx, s.Mount, "rotate/"+s.Name, engine.Fields{"cas": s.CredentialVersion}, nil)
 	if err != nil {

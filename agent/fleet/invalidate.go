@@ -21,8 +21,9 @@ type userInvalidationResult struct {
 	IsClientSecret bool `json:"is_client_secret"`
 }
 
-// RunThenInvalidate runs action for each selected integration, and then ends the passwords that Vault does not hold. The second step comes
-// after all rotations, because one of them may replace the password of another integration's former user. It also follows a failed action.
+// RunThenInvalidate runs action for each selected integration, and then invalidates the passwords that Vault does not hold, even if the
+// action failed. The invalidations start after all rotations, because a rotation may replace the password of another integration's former
+// user.
 func (r Rotator) RunThenInvalidate(
 	ctx context.Context, selected []estate.Status, action Action, run func(context.Context, []Task) []Result,
 ) []Result {
@@ -34,12 +35,12 @@ func (r Rotator) RunThenInvalidate(
 		return results
 	}
 
-	unheld := slices.DeleteFunc(slices.Clone(selected), func(s estate.Status) bool { return !hasPasswordOutsideVault(s) })
-	if len(unheld) == 0 {
+	toInvalidate := slices.DeleteFunc(slices.Clone(selected), func(s estate.Status) bool { return !hasPasswordOutsideVault(s) })
+	if len(toInvalidate) == 0 {
 		return results
 	}
 
-	for _, invalidation := range run(ctx, Tasks(unheld, r.invalidate)) {
+	for _, invalidation := range run(ctx, Tasks(toInvalidate, r.invalidate)) {
 		i := slices.IndexFunc(results, func(result Result) bool {
 			return result.Mount == invalidation.Mount && result.Name == invalidation.Name
 		})
@@ -48,7 +49,8 @@ func (r Rotator) RunThenInvalidate(
 	return results
 }
 
-// markInvalidationNotStarted returns the result of an integration for a command that was interrupted before its second step.
+// markInvalidationNotStarted updates an integration's result after the command was interrupted before the invalidations. A success becomes
+// Unfinished if an invalidation was needed, and a warning names the users whose old passwords may still log in.
 func markInvalidationNotStarted(result Result, s estate.Status) Result {
 	if result.Outcome.Succeeded() && hasPasswordOutsideVault(s) {
 		result = result.and(Resultf(Unfinished, "no invalidation was started: run the command again"))
@@ -70,7 +72,7 @@ func (r Rotator) invalidate(ctx context.Context, s estate.Status, dryRun bool) R
 		Throttled bool                     `json:"throttled"`
 	}
 
-	// The cutoff stands for its whole second.
+	// The cutoff has whole seconds only. Add one, so that all of its second counts as before the cutoff.
 	fields := engine.Fields{"before": stamp(r.Cutoff.Add(time.Second)), "dry_run": dryRun}
 	if _, err := r.Engine.Write(ctx, s.Mount, "retire/"+s.Name+"/invalidate", fields, &response); err != nil {
 		return Failure(fmt.Errorf("the passwords that Vault does not hold may still log in: %w", err)).warnOfOldPasswords(presentAndFormerUsernames(s))
@@ -98,7 +100,7 @@ func presentAndFormerUsernames(s estate.Status) []string {
 	return append(slices.Compact([]string{s.Username, rotating.Username}), s.FormerUsernames...)
 }
 
-// warnOfOldPasswords adds a warning to a result that is no success. It names the users whose old passwords may still log in.
+// warnOfOldPasswords returns r with a warning that the old passwords of the users may still log in. It returns a successful r unchanged.
 func (r Result) warnOfOldPasswords(users []string) Result {
 	if r.Outcome.Succeeded() || len(users) == 0 {
 		return r
@@ -106,10 +108,11 @@ func (r Result) warnOfOldPasswords(users []string) Result {
 	return r.withWarnings("an old password of " + strings.Join(users, " or ") + " may still log in")
 }
 
-// combineInvalidationResults combines the results for the users of an integration. What succeeded without a proved reset becomes a warning.
-func combineInvalidationResults(resets []userInvalidationResult) Result {
+// combineInvalidationResults combines the results for the users of an integration. A user that the engine skipped, with nothing left to do,
+// counts as Unchanged, and its message becomes a warning.
+func combineInvalidationResults(users []userInvalidationResult) Result {
 	result := Result{Outcome: Unchanged}
-	for _, user := range resets {
+	for _, user := range users {
 		next := Result{Outcome: Failed, Message: user.Message}
 		switch {
 		case user.Result == account.ResetSkipped && user.Complete:

@@ -20,9 +20,9 @@ type Move struct {
 	From  string `json:"server_url"`
 	To    string `json:"new_server_url"`
 
-	CACert               *string `json:"new_ca_cert"`    // nil if each entry keeps its own
-	TargetRecentlyEdited bool    `json:"target_changed"` // the name permitted another address or CA in the last seven days
-	CARecentlyEdited     bool    `json:"ca_changed"`     // it permitted the same address without CACert
+	CACert               *string `json:"new_ca_cert"`    // nil if each entry keeps its CA certificate
+	TargetRecentlyEdited bool    `json:"target_changed"` // moves/NAME approved another address or CA in the last seven days
+	CARecentlyEdited     bool    `json:"ca_changed"`     // moves/NAME approved the same address without this CACert in the last seven days
 }
 
 // ReadMove reads the Move stored at moves/NAME.
@@ -50,8 +50,9 @@ func (m Move) fingerprints() []string {
 	return oracle.CAFingerprints(*m.CACert)
 }
 
-// CheckTarget returns an error unless the move leads to the address and CA that the operator named. Both are optional, unless the operator
-// may have seen another target under the same name. Errors never quote them, because they could be secrets typed by mistake.
+// CheckTarget returns an error unless the move leads to the address and CA that the operator named in to and fingerprints. Both are optional,
+// unless moves/NAME recently approved another target, which the operator may still expect. Errors never quote the arguments, because they
+// could be secrets typed by mistake.
 func (m Move) CheckTarget(to string, fingerprints []string) error {
 	var problem string
 	switch {
@@ -96,7 +97,7 @@ func (m Move) Run(ctx context.Context, e *engine.Client, dryRun bool, progress f
 		progress(name)
 	}
 
-	// Each request moves some entries, and says after which the next one continues.
+	// Each request moves a batch of entries, and returns the cursor for the next request.
 	fields := engine.Fields{"id": m.ID, "dry_run": dryRun}
 	for {
 		var page struct {

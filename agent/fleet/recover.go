@@ -24,8 +24,8 @@ func CheckOnePod(selected []estate.Status) error {
 	return nil
 }
 
-// CheckSigners returns a task for each signer of the selected integrations. The task tests whether the identity domain trusts that
-// signer since the cutoff.
+// CheckSigners returns a task for each signer of the selected integrations. The task checks the signer, and succeeds if the identity domain
+// has accepted its key after the cutoff.
 func (r Rotator) CheckSigners(selected []estate.Status) []Task {
 	var tasks []Task
 	for _, s := range selected {
@@ -54,7 +54,8 @@ func (r Rotator) checkSigner(ctx context.Context, mount, path string, dryRun boo
 	return signerResult(signer, r.Cutoff).withWarnings(warnings...)
 }
 
-// signerResult judges a signer after its check. A check that could send no request leaves the state ok, so the state is not enough.
+// signerResult returns the result for a signer that has just been checked. It requires a success after the cutoff as well as the state ok,
+// because a check that could send no request leaves the state unchanged.
 func signerResult(signer estate.Signer, cutoff time.Time) Result {
 	switch {
 	case signer.State != account.SignerOK:
@@ -65,9 +66,9 @@ func signerResult(signer estate.Signer, cutoff time.Time) Result {
 	return Resultf(Unchanged, "the identity domain trusts its key")
 }
 
-// RecoverAfterPodRefresh is the Action that restores an integration after a pod refresh, in which Oracle overwrites the pod with a copy of another. It
-// rotates the stored passwords without first logging in with them. A wrong password would bring the account closer to a lockout. A correct
-// password must be replaced anyway, because it also works on the pod that was copied.
+// RecoverAfterPodRefresh is the Action that restores an integration after a pod refresh, in which Oracle overwrites the pod with a copy of
+// another. It rotates the stored passwords without first logging in with them. A wrong password would bring the account closer to a lockout.
+// A correct password must be replaced anyway, because it also works on the pod that was copied.
 func (r Rotator) RecoverAfterPodRefresh(ctx context.Context, s estate.Status, dryRun bool) Result {
 	settings, err := readIntegrationSettings(ctx, r.Engine, s)
 	if err != nil {
@@ -82,7 +83,7 @@ func (r Rotator) RecoverAfterPodRefresh(ctx context.Context, s estate.Status, dr
 
 	result := r.replacePasswords(ctx, s, settings, dryRun)
 	if result.Outcome == Unchanged && settings.HasPassword && !dryRun {
-		// An earlier run did the work. Test whether its passwords still log in, and replace them again if they do not.
+		// An earlier run has replaced the passwords. Test whether they still log in, and replace them again if they do not.
 		s, result = r.forceCheck(ctx, s)
 		if result.Outcome.Succeeded() {
 			result = r.replacePasswords(ctx, s, settings, dryRun)
@@ -98,14 +99,15 @@ func (r Rotator) RecoverAfterPodRefresh(ctx context.Context, s estate.Status, dr
 		result = result.and(r.verifyToken(ctx, s, dryRun))
 	}
 
-	// New passwords do not show that the user still has its roles and modules.
+	// A working password does not prove that the user still has its roles and modules, so verify its access too.
 	if dryRun || !result.Outcome.Succeeded() {
 		return result
 	}
 	return result.and(r.verifyAccess(ctx, s))
 }
 
-// forceCheck tests an integration in Oracle, and returns its status. It forces the check, which the engine would delay after a refusal.
+// forceCheck checks an integration in Oracle, and returns its new status. It sets force, because the engine would otherwise delay the check
+// after a refused login.
 func (r Rotator) forceCheck(ctx context.Context, s estate.Status) (estate.Status, Result) {
 	checked, warnings, err := writeForStatus(ctx, r.Engine, s, "check", engine.Fields{"force": true})
 	switch {
@@ -172,7 +174,8 @@ func (r Rotator) explainFailure(ctx context.Context, s estate.Status, result Res
 		"or run `vault delete %s`", cmp.Or(missing.Username, s.Username), shell.Quote(s.Mount+"/integrations/"+s.Name))
 }
 
-// verifyToken checks that the integration's tokens work. The result is Unchanged if an earlier run has found that too.
+// verifyToken checks that the integration's tokens work. If they do, the outcome is Done, or Unchanged if a token had already worked after
+// the cutoff.
 func (r Rotator) verifyToken(ctx context.Context, s estate.Status, dryRun bool) Result {
 	outcome := Done
 	if r.tokenVerified(s.Token, s.Disabled) {
@@ -191,7 +194,8 @@ func (r Rotator) verifyToken(ctx context.Context, s estate.Status, dryRun bool) 
 	switch {
 	case engineAnswered && !r.tokenVerified(checked.Token, s.Disabled):
 		why := checked.Token.Message
-		if checked.CheckInconclusive && checked.Token.Severity == account.SeverityOK { // that message is from an earlier check
+		if checked.CheckInconclusive && checked.Token.Severity == account.SeverityOK {
+			// The token's message describes an earlier, successful check, so it cannot explain this failure.
 			why = "the check had no result"
 		}
 		return Resultf(Failed, "no token was verified: %s", why).
@@ -204,8 +208,8 @@ func (r Rotator) verifyToken(ctx context.Context, s estate.Status, dryRun bool) 
 	return Resultf(outcome, "tokens work")
 }
 
-// tokenVerified reports whether the token, if there is one, has worked since the cutoff. It must not be critical either, unless its
-// integration is disabled.
+// tokenVerified reports whether the token has worked since the cutoff and its severity is not critical. It ignores the severity if the
+// integration is disabled, and returns true for a nil token.
 func (r Rotator) tokenVerified(token *estate.Token, disabled bool) bool {
 	if token == nil {
 		return true

@@ -41,7 +41,8 @@ func Release(e *engine.Client, countReset bool) Action {
 			warnings = append(warnings, more...)
 		}
 
-		if isReleaseInconclusive(s) { // the advice of the status may ask for a password, although the stored one is valid
+		if isReleaseInconclusive(s) {
+			// Leave out the status's advice, which may ask for a new password although the stored one is valid.
 			return Resultf(Failed, "still held, and not verified").withWarnings(warnings...)
 		}
 		if len(sidesToRelease(s)) > 0 {
@@ -55,7 +56,8 @@ func Release(e *engine.Client, countReset bool) Action {
 	}
 }
 
-// isReleaseInconclusive reports whether a release had no result for a held password whose failures nothing explains. Its warning has the next step.
+// isReleaseInconclusive reports whether the test login of a release had no result, and the account is still held for failed logins with no
+// known cause such as a lock. The engine's warning then gives the next step.
 func isReleaseInconclusive(s estate.Status) bool {
 	unexplained := []account.Reason{account.ReasonLoginRefused, account.ReasonWrongPassword, account.ReasonLoginUnanswered}
 	return s.Held && s.CheckInconclusive && slices.Contains(unexplained, s.Reason)
@@ -78,8 +80,9 @@ func releaseFields(side account.Side, countReset bool) engine.Fields {
 	return engine.Fields{"action": "release", "account": side, "count_reset": countReset}
 }
 
-// unverifiedReleaseAdvice returns the message and action of a released password or token that Oracle has not accepted since, or "". A hold also ends if
-// the test gets no answer, or if a token is refused for another reason.
+// unverifiedReleaseAdvice returns the message and repair command for a password or token whose hold was lifted although Oracle accepted no
+// login, and otherwise empty strings. That happens if the test login gets no answer, or if a token is refused for a different reason than
+// before.
 func unverifiedReleaseAdvice(before, after estate.Status, countReset bool) (message, command string) {
 	if before.Token != nil && before.Token.Reason == account.ReasonTokenRefused && after.Token != nil &&
 		after.Token.Severity != account.SeverityOK && !isLater(after.Token.LastSuccess, before.Token.LastSuccess) {
@@ -89,8 +92,9 @@ func unverifiedReleaseAdvice(before, after estate.Status, countReset bool) (mess
 	for _, side := range sidesToRelease(before) {
 		was := accountOn(side, before)
 		is := accountOn(side, after)
-		// With countReset, the number of refused logins is zero whatever Oracle answered.
-		if was.Held && !before.RotationInProgress() && (is.RefusedLogins > 0 || (countReset && after.CheckInconclusive)) && !isLater(is.LastSuccess, was.LastSuccess) {
+		// With countReset, RefusedLogins is zero whatever Oracle answered, so look for an inconclusive check too.
+		if was.Held && !before.RotationInProgress() && (is.RefusedLogins > 0 || (countReset && after.CheckInconclusive)) &&
+			!isLater(is.LastSuccess, was.LastSuccess) {
 			return is.Message, is.Action
 		}
 	}

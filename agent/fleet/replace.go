@@ -14,11 +14,11 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
-// ReplaceLeakedSecrets returns the action that replaces an integration's secrets after a leak: the password for logging in to its proxy, and the Oracle
-// password of each account. The action warns about credentials that it cannot revoke.
+// ReplaceLeakedSecrets returns the action that replaces an integration's secrets after a leak: the password for logging in to its proxy, and
+// the Oracle password of each account. The action warns about credentials that it cannot revoke.
 func (r Rotator) ReplaceLeakedSecrets(ctx context.Context, mounts []string) Action {
-	// A proxy password that was set after the cutoff is newer than the leak. It stays, so that a second run does not make the proxy's
-	// clients change it again.
+	// Keep a proxy password that was set after the cutoff, because it is newer than the leak. Otherwise a second run would force the proxy's
+	// clients to change it again.
 	proxyAlreadyReplaced := map[string]map[string]bool{} // by mount, and then by integration
 	for _, mount := range mounts {
 		proxyAlreadyReplaced[mount] = r.findReplacedProxyPasswords(ctx, mount)
@@ -52,8 +52,8 @@ func (r Rotator) ReplaceLeakedSecrets(ctx context.Context, mounts []string) Acti
 	}
 }
 
-// leakWarning returns what to do about passwords that could not be replaced. A single account's first rotation needs an answer from the
-// pod, unless the integration is disabled.
+// leakWarning returns advice for leaked passwords that could not be replaced. For a single account it also suggests disabling the
+// integration, because otherwise its first rotation does not start while the pod does not respond.
 func leakWarning(s estate.Status, usernames []string) string {
 	warning := "a leaked password may still work: if this cannot wait, deactivate " + strings.Join(usernames, " and ") + " in Fusion"
 	if s.Standby != nil || s.Reason == account.ReasonDisabledInVault {
@@ -84,7 +84,8 @@ func (r Rotator) replaceProxyPassword(ctx context.Context, s estate.Status, dryR
 // keeping a leaked password.
 func (r Rotator) findReplacedProxyPasswords(ctx context.Context, mount string) map[string]bool {
 	names := map[string]bool{}
-	query := url.Values{"from": {stamp(r.Cutoff.Add(time.Second))}} // the cutoff stands for its whole second
+	// The cutoff has whole seconds only. Add one, so that no event within its second counts as after the cutoff.
+	query := url.Values{"from": {stamp(r.Cutoff.Add(time.Second))}}
 	for {
 		var page struct {
 			Events []struct {

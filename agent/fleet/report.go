@@ -70,7 +70,8 @@ func (r Result) withWarnings(warnings ...string) Result {
 	return r
 }
 
-// throttledIf marks a result that Oracle's rate limit has caused.
+// throttledIf returns r with its throttled flag set as given. The flag means that Oracle's rate limit caused the result, and makes the runner
+// retry the task.
 func (r Result) throttledIf(throttled bool) Result {
 	r.throttled = throttled
 	return r
@@ -91,7 +92,8 @@ func (r Result) and(next Result) Result {
 // Failure returns the result for an error. If Vault was unavailable, the outcome is Unfinished rather than Failed, because the
 // request may have taken effect.
 func Failure(err error) Result {
-	if engine.IsKind(err, engine.Unreachable, engine.Sealed, engine.StandbyNode) || errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded) {
+	if engine.IsKind(err, engine.Unreachable, engine.Sealed, engine.StandbyNode) ||
+		errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded) {
 		return Resultf(Unfinished, "%v", err)
 	}
 	return Resultf(Failed, "%v", err).throttledIf(engine.FaultOf(err).Throttled)
@@ -147,17 +149,17 @@ func (r Report) WriteJSON(w io.Writer, now time.Time) error {
 	}{Schema, now.UTC().Format(time.RFC3339), r.counts(), r})
 }
 
-// WriteText writes a table, each distinct warning and action once, a summary and the notes. Problems come last in the table, where they
-// stay visible on a terminal. If withMounts is set, each name is prefixed with its mount.
+// WriteText writes a table, each distinct warning and repair command once, a summary and the notes. Problems come last in the table, where
+// they stay visible on a terminal. If withMounts is set, each name is prefixed with its mount.
 func (r Report) WriteText(w io.Writer, withMounts bool) error {
 	var text strings.Builder
 	var summary []string
-	var warnings, actions sharedTexts
+	var warnings, repairCommands sharedTexts
 	counts := r.counts()
 	table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "NAME\tRESULT\tMESSAGE")
 
-	// The rows are ordered by outcome. Their warnings and actions are collected on the way.
+	// Write the rows in the order of their outcomes, and collect their warnings and repair commands.
 	for _, outcome := range []Outcome{Done, Planned, Unchanged, Skipped, Failed, Unfinished} {
 		if counts[outcome] > 0 {
 			summary = append(summary, fmt.Sprintf("%d %s", counts[outcome], outcome))
@@ -177,7 +179,7 @@ func (r Report) WriteText(w io.Writer, withMounts bool) error {
 			for _, warning := range result.Warnings {
 				warnings.add(warning, maskNameInPaths(warning, result.Name), label)
 			}
-			actions.add(result.RepairCommand, result.RepairCommand, label)
+			repairCommands.add(result.RepairCommand, result.RepairCommand, label)
 		}
 	}
 
@@ -187,8 +189,8 @@ func (r Report) WriteText(w io.Writer, withMounts bool) error {
 		fmt.Fprintln(&text, output.PrintableLine("Warning for "+Abbreviate(warning.names)+": "+warning.text))
 	}
 
-	for _, action := range actions.all {
-		fmt.Fprintf(&text, "What to do for %s:\n  %s\n", output.PrintableLine(Abbreviate(action.names)), output.PrintableCommand(action.text))
+	for _, command := range repairCommands.all {
+		fmt.Fprintf(&text, "What to do for %s:\n  %s\n", output.PrintableLine(Abbreviate(command.names)), output.PrintableCommand(command.text))
 	}
 
 	if len(summary) > 0 {
@@ -217,7 +219,8 @@ type sharedText struct {
 	names []string
 }
 
-// add records that the named result has text. Different texts with the same pattern are replaced by that pattern.
+// add records that the result with the given name has text. The pattern is the text without what is specific to that result. Texts with the
+// same pattern share one entry, which shows the pattern if they differ.
 func (s *sharedTexts) add(text, pattern, name string) {
 	if text == "" {
 		return

@@ -26,7 +26,7 @@ func Retire(e *engine.Client, o RetireOptions) Action {
 		fields := engine.Fields{"force": o.Force, "invalidate": o.Invalidate, "dry_run": dryRun}
 		warnings, err := e.Write(ctx, s.Mount, "retire/"+s.Name, fields, &response)
 
-		// Whoever asked for an invalidation has to learn that the old passwords still work.
+		// If an invalidation was requested but the password is not retired, warn that the old passwords may still log in.
 		notRetired := func(result Result) Result {
 			if o.Invalidate {
 				return result.warnOfOldPasswords(presentAndFormerUsernames(s))
@@ -42,7 +42,8 @@ func Retire(e *engine.Client, o RetireOptions) Action {
 		case response.Result == "recently_read":
 			return notRetired(Resultf(Skipped, "the password was read in the last 35 days: move its readers to tokens and wait, or use --force")).
 				withWarnings(warnings...)
-		case response.Result == "already_retired", s.Access == account.AccessToken: // the engine also says retired if it has only invalidated
+		case response.Result == "already_retired", s.Access == account.AccessToken:
+			// The engine also answers "retired" if it only invalidated a password that was removed earlier, so test Access too.
 			result = Resultf(Unchanged, "has no password")
 		case response.Result == "would_retire":
 			result = Resultf(Planned, "would remove the password from Vault")
@@ -53,7 +54,9 @@ func Retire(e *engine.Client, o RetireOptions) Action {
 		switch {
 		case !o.Invalidate && result.Outcome != Unchanged:
 			result.Message += ", but not from Oracle"
-		case o.Invalidate && len(response.Users) == 0 && !s.HasClientSecret(): // the user of a secret has no password to end
+		case o.Invalidate && len(response.Users) == 0 && !s.HasClientSecret():
+			// An older engine returns no results for the users. With a client secret none are expected, as there is no password to
+			// invalidate.
 			result = result.and(Resultf(Unfinished, "this version of the engine does not prove an invalidation: upgrade it and run the command again"))
 		}
 
@@ -65,7 +68,8 @@ func Retire(e *engine.Client, o RetireOptions) Action {
 	}
 }
 
-// RetireQuestion returns the question that confirms Retire, with a warning about the integrations whose reads were watched only briefly.
+// RetireQuestion returns the confirmation prompt for Retire. It warns about the integrations whose password reads have been recorded for less
+// than account.UsageWindow.
 func RetireQuestion(selected []estate.Status, now time.Time) string {
 	var all, brief []string
 	for _, s := range selected {

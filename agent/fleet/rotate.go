@@ -25,7 +25,8 @@ const (
 type Rotator struct {
 	Engine *engine.Client
 	Cutoff time.Time
-	// AfterRefresh means that a pod was overwritten with a copy of another. That leaks no client secret, so none needs to be replaced.
+	// AfterRefresh means that the command follows a pod refresh, which overwrites a pod with a copy of another. A refresh leaks no client
+	// secret, so none needs to be replaced.
 	AfterRefresh bool
 }
 
@@ -53,7 +54,8 @@ func (r Rotator) Rotate(ctx context.Context, s estate.Status, dryRun bool) Resul
 
 // replacePasswords rotates each account of an integration. If the engine cannot rotate them, the result gives the manual steps.
 func (r Rotator) replacePasswords(ctx context.Context, s estate.Status, settings integrationSettings, dryRun bool) Result {
-	if s.HasClientSecret() { // the invalidation judges it
+	if s.HasClientSecret() {
+		// The engine cannot replace a client secret. The invalidation that follows reports whether a person has replaced it.
 		return Result{Outcome: Unchanged}
 	}
 	if !settings.HasPassword {
@@ -127,7 +129,8 @@ func (r Rotator) ensureRotations(ctx context.Context, selected estate.Status, wa
 	return result
 }
 
-// requestAndAwaitRotation starts or continues a rotation by writing to path. It waits up to rotationWaitTimeout for the rotation, and returns the new status.
+// requestAndAwaitRotation starts or continues a rotation by writing to path. It waits up to rotationWaitTimeout for the rotation, and returns
+// the new status.
 func (r Rotator) requestAndAwaitRotation(ctx context.Context, before estate.Status, path string, fields engine.Fields) (estate.Status, Result) {
 	s, warnings, err := writeForStatus(ctx, r.Engine, before, path, fields)
 	if err != nil {
@@ -139,10 +142,11 @@ func (r Rotator) requestAndAwaitRotation(ctx context.Context, before estate.Stat
 	keepWaiting := func(s estate.Status) bool {
 		return !isVerificationBlocked(before, s) && clock.Monotonic().Before(deadline)
 	}
-	s, err = oneshot.AwaitRotation(ctx, r.Engine, oneshot.IntegrationRef{Mount: before.Mount, Name: before.Name}, s, rotationPollInterval, keepWaiting)
+	s, err = oneshot.AwaitRotation(ctx, r.Engine, oneshot.IntegrationRef{Mount: before.Mount, Name: before.Name}, s,
+		rotationPollInterval, keepWaiting)
 
-	// The rotation must have ended without an error. One that this call started must also have stored the new password itself.
-	// For a resumed one, ensureRotations finds that out from the history.
+	// The result is Done only if the rotation ended without an error. If this call started the rotation, the stored password must also come
+	// from it, and not from a person. For a resumed rotation, ensureRotations checks that in the history.
 	resumed := before.RotationInProgress()
 	switch {
 	case err != nil:
@@ -161,15 +165,15 @@ func (r Rotator) requestAndAwaitRotation(ctx context.Context, before estate.Stat
 		return s, Resultf(Unfinished, "the rotation has not started yet: run the command again").withWarnings(warnings...)
 	case !resumed && oneshot.OutcomeOf(before, s, waited) != oneshot.Rotated:
 		return s, Resultf(Unfinished, "not rotated, because somebody stored another password in the meantime: to replace it, run the command again")
-	case waited: // the warnings are from when the rotation was still open
+	case waited: // the warnings describe the rotation while it was unfinished, and are out of date
 		warnings = nil
 	}
 
 	return s, Resultf(Done, "rotated; the version is %d", s.CredentialVersion).withWarnings(warnings...)
 }
 
-// isVerificationBlocked reports whether the login that would verify a rotation's new password has to wait for long: the lockout guard prevents it, or
-// Oracle has just refused it, so that the engine waits for unlock_delay.
+// isVerificationBlocked reports whether the login that would verify a rotation's new password will not be sent soon. Either the lockout guard
+// holds the account, or Oracle has just refused such a login and the engine waits for unlock_delay.
 func isVerificationBlocked(before, s estate.Status) bool {
 	_, was := rotatingAccount(before)
 	_, rotating := rotatingAccount(s)

@@ -17,7 +17,8 @@ type Task struct {
 	Name  string
 	Pod   string // the URL of the pod that the task sends requests to, if any
 
-	// LastRotationAt is the time of the integration's last rotation. Earlier times start first, so that a rerun begins with the work that remains.
+	// LastRotationAt is the time of the integration's last rotation. Tasks with earlier times start first, so that a rerun begins with the
+	// work that remains.
 	LastRotationAt time.Time
 
 	// Run does the work. If dryRun is set, it must neither change anything nor cause a login, and returns Planned instead of
@@ -63,7 +64,7 @@ func (r Runner) Run(ctx context.Context, tasks []Task) []Result {
 		byPod[estate.PodOf(task.Pod)] = append(byPod[estate.PodOf(task.Pod)], i)
 	}
 
-	// Each pod has its own workers, and all of them share the slots.
+	// Each pod has Limits.PerPod workers. They all share the semaphore slots, which enforces Limits.Total.
 	results := make([]Result, len(tasks))
 	slots := make(chan struct{}, max(r.Limits.Total, 1))
 	var workers sync.WaitGroup

@@ -97,7 +97,7 @@ func (s Selection) checkAmbiguity(statuses []estate.Status) error {
 	return nil
 }
 
-// A selectionFlag is one list of a Selection, under its name on the command line.
+// A selectionFlag holds one list of a Selection, such as Pods, with the name of its command-line flag.
 type selectionFlag struct {
 	name    string
 	values  []string
@@ -105,7 +105,7 @@ type selectionFlag struct {
 	mayMiss bool // a value that matches no integration is not an error
 }
 
-// flags returns the lists that are not empty.
+// flags returns a selectionFlag for each nonempty list of the selection.
 func (s Selection) flags() []selectionFlag {
 	return slices.DeleteFunc([]selectionFlag{
 		{"NAME", s.Names, estate.NameFinder, false},

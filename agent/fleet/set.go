@@ -102,8 +102,8 @@ func Set(e *engine.Client, fields engine.Fields) Action {
 	}
 }
 
-// planSet returns the result of a dry run that the engine accepts. It warns if a rotation could start, which the engine cannot rule out
-// without asking the directory for the password's age.
+// planSet returns the result that a dry run of Set has if the engine accepts the patch. It warns if the change could start a rotation, which
+// the engine cannot rule out without asking the directory for the password's age.
 func planSet(s estate.Status, fields engine.Fields, changed []string) Result {
 	result := Resultf(Planned, "would set %s", strings.Join(changed, ", "))
 	automatic := !s.RotationOff()

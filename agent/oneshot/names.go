@@ -12,8 +12,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// Resolve converts arguments of the form NAME or MOUNT/NAME to Names, without duplicates. If several mounts are configured, a bare NAME
-// must exist in exactly one mount.
+// Resolve converts arguments of the form NAME or MOUNT/NAME to IntegrationRefs, without duplicates. If several mounts are configured, a bare
+// NAME must exist in exactly one mount.
 func Resolve(ctx context.Context, e Engine, mounts, texts []string) ([]IntegrationRef, error) {
 	var names []IntegrationRef
 	for _, text := range texts {
@@ -29,8 +29,9 @@ func Resolve(ctx context.Context, e Engine, mounts, texts []string) ([]Integrati
 	return names, nil
 }
 
-// CorrectCase returns texts with each name that no integration has exactly replaced by the one name that differs only in letter case. It
-// leaves all other texts to Resolve, also if the caller may not read the report.
+// CorrectCase returns a copy of texts with the letter case of integration names corrected. A name that does not exist is replaced by
+// MOUNT/NAME if exactly one integration matches it when case is ignored. Other texts are left for Resolve, as are all texts if the caller may
+// not read the report.
 func CorrectCase(ctx context.Context, e Engine, mounts, texts []string) []string {
 	readAll := sync.OnceValue(func() []estate.Status { return estate.Snapshot{Mounts: Read(ctx, e, mounts)}.Statuses() })
 	texts = slices.Clone(texts)
@@ -76,7 +77,7 @@ func (n IntegrationRef) Find(statuses []estate.Status) []IntegrationRef {
 	return similar
 }
 
-// Ambiguous returns the error for a name that stands for all of the integrations found.
+// Ambiguous returns the error for a name that matches several integrations. The error lists those in found as alternatives.
 func Ambiguous(name string, found []IntegrationRef) error {
 	if found[0].Name != name {
 		return fmt.Errorf("no integration is named %s, and several differ only in letter case: use %s", name, alternatives(found))
@@ -101,13 +102,15 @@ func resolve(ctx context.Context, e Engine, mounts []string, text string) (Integ
 		case err == nil:
 			found = append(found, IntegrationRef{mount, name.Name})
 		case !engine.IsKind(err, engine.NotFound):
-			return IntegrationRef{}, fmt.Errorf("cannot look for %s in %s (%w): put the mount before the name, as in %s/%s", name.Name, mount, err, mounts[0], name.Name)
+			return IntegrationRef{}, fmt.Errorf("cannot look for %s in %s (%w): put the mount before the name, as in %s/%s",
+				name.Name, mount, err, mounts[0], name.Name)
 		}
 	}
 
 	switch len(found) {
 	case 0:
-		return IntegrationRef{}, fmt.Errorf("there is no integration %s in %s: the command status lists all integrations", name.Name, strings.Join(mounts, " or "))
+		return IntegrationRef{}, fmt.Errorf("there is no integration %s in %s: the command status lists all integrations",
+			name.Name, strings.Join(mounts, " or "))
 	case 1:
 		return found[0], nil
 	}

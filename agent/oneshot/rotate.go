@@ -31,7 +31,7 @@ type Rotation struct {
 	CredentialVersionChanged bool // the credential's version is not the one from before the rotation
 }
 
-// RotationProgress reports a new phase of a rotation. The first update also carries the warnings of the engine's response.
+// RotationProgress describes a new phase of a rotation. The first one reported also carries the warnings of the engine's response.
 type RotationProgress struct {
 	Phase    account.RotationPhase
 	Warnings []string
@@ -62,9 +62,13 @@ func Rotate(ctx context.Context, e Engine, name IntegrationRef, report func(Rota
 		return !awaitsPerson(s)
 	}
 
-	// The wait outlasts an outage or a failover of Vault.
+	// Keep polling through an outage or a failover of Vault.
 	status, err = AwaitRotation(ctx, e, name, status, rotationPollInterval, keepWaiting, engine.Unreachable, engine.Sealed, engine.StandbyNode)
-	return Rotation{Status: status, Outcome: OutcomeOf(before, status, hasToWait), CredentialVersionChanged: status.CredentialVersion != before.CredentialVersion}, err
+	return Rotation{
+		Status:                   status,
+		Outcome:                  OutcomeOf(before, status, hasToWait),
+		CredentialVersionChanged: status.CredentialVersion != before.CredentialVersion,
+	}, err
 }
 
 // awaitsPerson reports whether the login that would verify the new password has to wait for an unlock or a release.
@@ -90,8 +94,8 @@ func AwaitRotation(
 	return s, nil
 }
 
-// outcomeOfError returns the outcome NotRotated if the rotation started and failed, which the integration's status then records. Otherwise
-// it returns rotateErr.
+// outcomeOfError interprets rotateErr, the error of a request to rotate. If the integration's status shows that the rotation started and
+// failed, it returns the outcome NotRotated and reports the error as a warning. Otherwise it returns rotateErr.
 func outcomeOfError(ctx context.Context, e Engine, name IntegrationRef, report func(RotationProgress), rotateErr error) (Rotation, error) {
 	fault := engine.FaultOf(rotateErr)
 	if fault.Kind != engine.Refused {
@@ -105,15 +109,17 @@ func outcomeOfError(ctx context.Context, e Engine, name IntegrationRef, report f
 	return Rotation{Status: now, Outcome: NotRotated}, nil
 }
 
-// OutcomeOf derives a rotation's outcome by comparing the current status with the status before the rotation. If the command has waited,
-// a higher version proves nothing, because a person may have ended the rotation by storing a password.
+// OutcomeOf derives a rotation's outcome by comparing the current status with the status before the rotation. If the command had to wait for
+// the rotation, a higher credential version does not prove success, because a person may have ended the rotation by storing a password.
 func OutcomeOf(before, now estate.Status, waited bool) Outcome {
 	switch {
 	case now.RotationPhase == account.PhaseUnresolved:
 		return Unresolved
 	case now.RotationInProgress():
 		return Running
-	case now.RotationError != "": // the version also rises if a rotation serves its password and then takes it back
+	case now.RotationError != "":
+		// Test for an error before comparing versions. The version also rises if a rotation gives applications its new password and then
+		// returns to the old one.
 		return NotRotated
 	case hasNewerRotation(before, now), wasServedPasswordVerified(before, now), !waited && now.CredentialVersion > before.CredentialVersion:
 		return Rotated
@@ -126,7 +132,8 @@ func hasNewerRotation(before, now estate.Status) bool {
 	return now.LastRotation != nil && (before.LastRotation == nil || now.LastRotation.After(*before.LastRotation))
 }
 
-// wasServedPasswordVerified reports whether a login has verified the password that an earlier rotation was already serving.
+// wasServedPasswordVerified reports whether a login has verified the unverified password of an earlier rotation, which applications were
+// already reading. The rotation then finishes without a new credential version.
 func wasServedPasswordVerified(before, now estate.Status) bool {
 	served := before.RotationPhase == account.PhaseUnverified && before.Standby == nil && before.LastRotation != nil
 	return served && now.CredentialVersion == before.CredentialVersion && now.LastSuccess != nil && !now.LastSuccess.Before(*before.LastRotation)

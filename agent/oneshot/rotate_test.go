@@ -193,7 +193,9 @@ func TestRecordedRotationFailureIsNotRotated(t *testing.T) {
 		}
 
 		reported := ""
-		result, err := oneshot.Rotate(t.Context(), e, oneshot.IntegrationRef{Mount: "of", Name: "gl"}, func(s oneshot.RotationProgress) { reported += strings.Join(s.Warnings, "") })
+		result, err := oneshot.Rotate(t.Context(), e, oneshot.IntegrationRef{Mount: "of", Name: "gl"}, func(s oneshot.RotationProgress) {
+			reported += strings.Join(s.Warnings, "")
+		})
 		if result.Outcome != want || (err == nil) != (want == oneshot.NotRotated) || (reported == why.Text) != (want == oneshot.NotRotated) {
 			t.Errorf("%q: outcome %q, error %v, reported %q", stored, result.Outcome, err, reported)
 		}

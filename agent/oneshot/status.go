@@ -45,19 +45,19 @@ func WhyEnded(ctx context.Context) string {
 
 // Statuses returns the last known status of each integration, in the order of names.
 func Statuses(ctx context.Context, e Engine, names []IntegrationRef) []StatusResult {
-	answers := make([]StatusResult, len(names))
+	results := make([]StatusResult, len(names))
 	var group errgroup.Group
 	group.SetLimit(maxReads)
 	for i, name := range names {
 		group.Go(func() error {
 			status, err := e.Status(ctx, name.Mount, name.Name)
-			answers[i] = newStatusResult(ctx, name, status, nil, err)
+			results[i] = newStatusResult(ctx, name, status, nil, err)
 			return nil
 		})
 	}
 
-	_ = group.Wait() // always nil; errors are stored in answers
-	return answers
+	_ = group.Wait() // always nil; errors are stored in results
+	return results
 }
 
 // Check checks one integration in Oracle now.
@@ -67,13 +67,13 @@ func Check(ctx context.Context, e Engine, name IntegrationRef) StatusResult {
 }
 
 func newStatusResult(ctx context.Context, name IntegrationRef, status estate.Status, warnings []string, err error) StatusResult {
-	a := StatusResult{IntegrationRef: name, Status: status, Warnings: warnings}
+	result := StatusResult{IntegrationRef: name, Status: status, Warnings: warnings}
 	switch {
 	case err == nil:
 	case ctx.Err() != nil:
-		a.Fault = "did not respond before " + WhyEnded(ctx)
+		result.Fault = "did not respond before " + WhyEnded(ctx)
 	default:
-		a.Fault = err.Error()
+		result.Fault = err.Error()
 	}
-	return a
+	return result
 }

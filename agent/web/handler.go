@@ -10,7 +10,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// maxConcurrentScrapes limits memory use: each scrape holds all its series. The benchmark measures the peak with this many.
+// maxConcurrentScrapes limits memory use, because each scrape of /metrics holds all its series in memory. The memory limit in the Helm
+// chart allows for this many.
 const maxConcurrentScrapes = 4
 
 // Agent is the part of the daemon that the server uses.

@@ -46,8 +46,8 @@ type reportedMount struct {
 // row holds the JSON fields of one integration, directory or signer from the engine's report, plus "mount" and "name".
 type row map[string]json.RawMessage
 
-// serveReport sends the report, which has the engine's own fields of each entry and those that the agent derives. It sends each integration as
-// soon as it is encoded, so that a reader costs little memory however many there are.
+// serveReport sends the JSON report. Each entry has the fields from the engine and those that the agent derives. Each integration is sent as
+// soon as it is encoded, so that a request needs little memory however many integrations there are.
 func serveReport(w http.ResponseWriter, snapshot estate.Snapshot, log hclog.Logger) {
 	before, after, err := encodeReportEnvelope(snapshot)
 	if err != nil {
@@ -165,7 +165,7 @@ func reportedNotifications(n *estate.NotifierStatus) estate.NotifierStatus {
 		reported = *n
 	}
 
-	// The copy is never nil, so that it is a list in JSON.
+	// Copy the receivers into a non-nil slice, so that JSON shows an empty list as [], not null.
 	reported.Receivers = append([]estate.Receiver{}, reported.Receivers...)
 	for i, receiver := range reported.Receivers {
 		reported.Receivers[i].FailingSince = receiver.FailingSince.UTC().Truncate(time.Second)

@@ -68,8 +68,9 @@ func (u *Users) Verify(ctx context.Context, name, password string) (hash string,
 
 // skipUserCheck makes server pass requests to its handler whatever their login. The rest of the web config file still applies.
 //
-// The exporter toolkit has no such option. It wraps server.Handler just before it serves, so the wrapper is first available in
-// BaseContext. From then on it gets a request without a login, to apply the rate limit and the headers, and its 401 is dropped.
+// The exporter toolkit has no such option. It wraps server.Handler just before it serves, so BaseContext is the first hook that can reach the
+// wrapper. For each request, the wrapper gets an empty request without a login, so that it applies the rate limit and sets the configured
+// headers. Its 401 is then discarded, and the original handler gets the real request.
 func skipUserCheck(ctx context.Context, server *http.Server) {
 	handler := server.Handler
 	server.Handler = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.Header().Set(challengeHeader, "Basic") })
