@@ -20,9 +20,9 @@ type body struct {
 	soap          *message.SOAP  // nil if the body is not SOAP
 	coding        message.Coding // set only for a SOAP message
 
-	pages    []byte      // the result of allocate, if head lies in it
-	reserved reservation // the memory of head
-	replay   *replay     // takes over head at the first attempt, unless the body is small
+	pages    []byte      // the memory from allocate that backs head; nil unless the buffer is large
+	reserved reservation // the memory reserved for head
+	replay   *replay     // takes over head when the request is first sent; nil for a small body
 	damaged  atomic.Bool
 }
 
@@ -36,7 +36,7 @@ func (b *body) read(ctx context.Context, t *ticket, service message.Service, hea
 	// A body gets a normal buffer first, and a large one only if a login may lie beyond that.
 	classes := []bufferClass{t.queue.memory.normal, t.queue.memory.large}
 	if b.upload.length > normalBuffer && service.NeedsWholeBody(header) {
-		classes = classes[1:] // it would only hold a normal buffer while it waits for a large one
+		classes = classes[1:] // skip the normal buffer, which the body would only occupy while it waits for a large one
 	}
 
 	for _, class := range classes {
@@ -82,15 +82,15 @@ func (b *body) fill(ctx context.Context, t *ticket, class bufferClass) error {
 	return ctx.Err()
 }
 
-// grow makes room for more bytes in head. Each size includes one byte to detect a longer body.
+// grow enlarges the capacity of head. Each size includes one extra byte, which shows whether the body exceeds that size.
 func (b *body) grow(ctx context.Context, t *ticket, class bufferClass) error {
 	finalSize := class.limit + 1
 	if b.upload.length >= 0 {
 		finalSize = int(min(b.upload.length, int64(class.limit))) + 1
 	}
 
-	// The buffer doubles, but by at most normalBuffer at a time. A small one needs no reservation.
-	doubled := 2*len(b.head) - 1 // the extra byte is not doubled
+	// The buffer doubles, but grows by at most normalBuffer at a time. A buffer for up to smallBody bytes needs no memory reservation.
+	doubled := 2*len(b.head) - 1 // len(b.head) includes one extra byte, which is not doubled
 	size := min(max(doubled, smallBody+1), len(b.head)+normalBuffer, finalSize)
 	if size > smallBody+1 {
 		if err := b.reserved.grow(ctx, t, class.fallbackMemory, size, finalSize); err != nil {
@@ -98,14 +98,14 @@ func (b *body) grow(ctx context.Context, t *ticket, class bufferClass) error {
 		}
 	}
 
-	// A large buffer gets all its pages at once, and then only uses more of them. A normal one is copied.
+	// A large buffer is allocated once at its final size, and grows by reslicing. A normal buffer grows by copying.
 	switch {
 	case b.pages != nil:
 		b.head = b.pages[:len(b.head):size]
 	case class.limit > normalBuffer:
 		b.pages, b.reserved.freePages = allocate(finalSize)
 		b.head = append(b.pages[:0:size], b.head...)
-	case b.upload.length >= 0: // a reservation of the final size saves further copies
+	case b.upload.length >= 0: // if the final size is already reserved, allocate all of it to avoid further copies
 		b.head = append(make([]byte, 0, max(size, b.reserved.size)), b.head...)
 	default:
 		b.head = append(make([]byte, 0, size), b.head...)
@@ -114,7 +114,7 @@ func (b *body) grow(ctx context.Context, t *ticket, class bufferClass) error {
 	return nil
 }
 
-// releaseBuffers frees the body's memory as soon as the transport has no more use for it. The request cannot be repeated afterwards.
+// releaseBuffers frees the body's memory as soon as the transport no longer needs it. The request cannot be repeated afterwards.
 func (b *body) releaseBuffers() {
 	b.head = nil
 	b.pages = nil
@@ -177,7 +177,7 @@ func decodeInto(text []byte, coding message.Coding, raw []byte) ([]byte, error) 
 	}
 
 	filled := 0
-	for err == nil && filled < len(text) { // io.ReadFull would report a short content like one that is cut off
+	for err == nil && filled < len(text) { // not io.ReadFull, which returns the same error for short and for truncated content
 		var n int
 		n, err = r.Read(text[filled:])
 		filled += n
@@ -213,7 +213,8 @@ func (b *body) rewind(m *memoryLimiter) (io.Reader, int64, error) {
 	return nil, 0, errRefused
 }
 
-// edit returns what to send for original, the result of rewind, and its length or -1. In a SOAP body, login replaces the program's own.
+// edit returns the body to send and its length, or -1 if that is unknown. The arguments original and length come from rewind. In a SOAP
+// body, login replaces the login that the program sent.
 func (b *body) edit(original io.Reader, length int64, login message.Login) (io.Reader, int64, error) {
 	if b.soap == nil {
 		return original, length, nil
@@ -248,8 +249,8 @@ func (b *body) edit(original io.Reader, length int64, login message.Login) (io.R
 	return bytes.NewReader(head), int64(len(head)), err
 }
 
-// flagDecompressErrors wraps the decompressor r so that a read error sets b.damaged. Without that flag, a corrupt body would be reported as a broken
-// connection.
+// flagDecompressErrors wraps the decompressor r so that a read error sets b.damaged. Without that flag, a corrupt body would be reported as
+// a broken connection.
 func (b *body) flagDecompressErrors(r io.Reader) io.Reader {
 	if b.coding == "" {
 		return r

@@ -83,7 +83,7 @@ func (x *exchange) fail(w http.ResponseWriter, err error) {
 		panic(http.ErrAbortHandler)
 	}
 
-	// Sessions need no credential, so they would outlast a withdrawal of access in Vault.
+	// Requests in a session are forwarded without the credential, so they would keep working after Vault has withdrawn access.
 	if client.IsWithdrawn(err) {
 		p.sessions.clear()
 	}

@@ -19,8 +19,9 @@ var (
 		"a compressed form of this size cannot be inspected for a login: send it without Content-Encoding")
 )
 
-// checkLoginPage returns an error if the request has a login in its query or cookies, or posts to a login page. The proxy does not put
-// the integration's password there, because a page may repeat it and does not show a refusal in its status.
+// checkLoginPage returns an error if the request has a login in its query or cookies, or posts to a login page. The proxy does not
+// substitute the integration's password in such a request, because a web page may echo the password, and its HTTP status does not show
+// whether the login failed.
 func (x *exchange) checkLoginPage() error {
 	r := x.request
 	switch {
@@ -52,13 +53,14 @@ func (b *body) checkForm(service message.Service, header http.Header) error {
 		return search(b.head)
 	}
 
-	// The rest of a compressed form cannot be searched on the way, because a decompressor reads ahead of its output.
+	// Search only the buffered part of a compressed form. The rest cannot be searched while it is forwarded, because a decompressor reads
+	// ahead of its output.
 	decoded, err := coding.Decode(bytes.NewReader(b.head))
 	if err == nil {
 		_, err = io.Copy(writerFunc(search), decoded)
 	}
 
-	// A form that could not be searched to its end is refused, unless it may hold files.
+	// A form that could not be searched to its end is refused, unless it may be an upload of files.
 	switch {
 	case errors.Is(err, errLoginParameter):
 		return err
@@ -77,4 +79,4 @@ func (b *body) checkForm(service message.Service, header http.Header) error {
 
 type writerFunc func([]byte) error
 
-func (search writerFunc) Write(p []byte) (int, error) { return len(p), search(p) }
+func (f writerFunc) Write(p []byte) (int, error) { return len(p), f(p) }

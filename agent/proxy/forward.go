@@ -59,7 +59,7 @@ func (x *exchange) forward(ctx context.Context, w http.ResponseWriter) (err erro
 			w.Header().Set("Connection", "close") // otherwise net/http discards the rest of the upload while it is being forwarded
 			awaitUpload = x.prepareEarlyResponse(response)
 			if response.StatusCode >= http.StatusMultipleChoices {
-				reverse.FlushInterval = 0 // awaitUpload flushes
+				reverse.FlushInterval = 0 // the handler flushes later, by calling awaitUpload
 			}
 		}
 
@@ -67,10 +67,10 @@ func (x *exchange) forward(ctx context.Context, w http.ResponseWriter) (err erro
 		return nil
 	}
 
-	brokeOff := true // ReverseProxy panics if the response breaks off
+	brokeOff := true // stays true if ServeHTTP panics, which it does when the pod's response breaks off
 	defer func() {
 		if brokeOff {
-			_ = x.body.upload.controller.Flush() // the program gets the status, as it would without the proxy
+			_ = x.body.upload.controller.Flush() // send the status before the connection is aborted, as the pod would have
 		}
 		x.body.close()
 		if awaitUpload != nil {
@@ -83,7 +83,8 @@ func (x *exchange) forward(ctx context.Context, w http.ResponseWriter) (err erro
 	return err
 }
 
-// prepareFinalResponse takes the pod's response as the final one, and prepares it for the program.
+// prepareFinalResponse handles the response after which the request is not repeated. It releases the request's buffers and its place in the
+// queue, tracks sessions, and points the response's links at the proxy.
 func (x *exchange) prepareFinalResponse(response *http.Response) error {
 	if response.StatusCode == http.StatusSwitchingProtocols {
 		return errProtocolSwitched
@@ -97,8 +98,8 @@ func (x *exchange) prepareFinalResponse(response *http.Response) error {
 	return x.replaceLinks(response)
 }
 
-// prepareEarlyResponse prepares a response that arrived before the end of the upload, and discards what the pod does not take of that upload. The
-// handler must call wait before it returns.
+// prepareEarlyResponse prepares a response that arrived before the end of the upload. It discards the part of the upload that is not sent
+// to the pod. The handler must call wait before it returns.
 func (x *exchange) prepareEarlyResponse(response *http.Response) (wait func()) {
 	if x.body.replay == nil {
 		return x.body.upload.discard(nil)
@@ -109,8 +110,8 @@ func (x *exchange) prepareEarlyResponse(response *http.Response) (wait func()) {
 		return x.body.upload.discard(sending.done)
 	}
 
-	// A program may stop its upload at such a status and wait for the end of the response. It needs a Content-Length for that, because
-	// net/http sends the last chunk only after the proxy has stopped waiting for the upload.
+	// At a status of 300 or more, a program may stop its upload and wait for the end of the response. Give the response a Content-Length to
+	// mark that end, because net/http sends the last chunk only after the proxy has stopped waiting for the upload.
 	text, err := peek(response, faultBuffer)
 	unknown := response.ContentLength < 0 && response.Request.Method != http.MethodHead
 	if unknown && err == nil && len(text) <= faultBuffer && len(response.Trailer) == 0 {
@@ -118,7 +119,7 @@ func (x *exchange) prepareEarlyResponse(response *http.Response) (wait func()) {
 		response.Header.Set("Content-Length", strconv.Itoa(len(text)))
 	}
 
-	sending.paused.Store(true) // RFC 9112, section 9.5
+	sending.paused.Store(true) // stop sending the body after an error status (RFC 9112, section 9.5)
 	return x.body.upload.discard(nil)
 }
 
@@ -127,14 +128,14 @@ func rewrite(r *httputil.ProxyRequest) {
 	// Restore the original query and path: ReverseProxy drops parameters with a semicolon or a bad escape, and url.URL re-encodes some
 	// paths. URL.Opaque is sent unchanged, unless it starts with two slashes.
 	r.Out.URL.RawQuery = r.In.URL.RawQuery
-	// The request line may have had the proxy's own URL.
+	// Clear the scheme and host, which are the proxy's own if the request line had an absolute URL.
 	r.Out.URL.Scheme = ""
 	r.Out.URL.Host = ""
 	if path := rawPath(r.In); !strings.HasPrefix(path, "//") {
 		r.Out.URL.Opaque = path
 	}
 
-	// ReverseProxy removes these. They pass, unless the program has declared them hop-by-hop.
+	// ReverseProxy removes these headers. Restore each one, unless the program has declared it hop-by-hop.
 	for _, name := range []string{"Forwarded", "X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto"} {
 		if values, sent := r.In.Header[name]; sent && !httpguts.HeaderValuesContainsToken(r.In.Header["Connection"], name) {
 			r.Out.Header[name] = values
@@ -153,7 +154,7 @@ func rewrite(r *httputil.ProxyRequest) {
 
 	maps.DeleteFunc(r.Out.Header, func(name string, _ []string) bool { return message.IsLoginHeader(name) })
 
-	// Package client and upstream.RoundTrip set these later.
+	// Package client sets the host later, and upstream.RoundTrip sets the body.
 	r.Out.Host = ""
 	r.Out.Body = nil
 }
@@ -161,7 +162,7 @@ func rewrite(r *httputil.ProxyRequest) {
 // roundTrip sends r to the pod and returns the response. It turns a 401 into an error. The pod rejected the integration's credential, but a
 // forwarded 401 would tell the program that its own login is wrong.
 func (x *exchange) roundTrip(r *http.Request) (*http.Response, error) {
-	// Package client adds the credential and the pod's address, so an anonymous request goes around it.
+	// Package client adds the credential and the pod's address. A request without the credential bypasses it, and gets the address here.
 	var transport http.RoundTripper = x.proxy.client
 	if x.omitsCredential {
 		transport = upstream{x.proxy.options.Transport}

@@ -10,7 +10,8 @@ import (
 )
 
 // A lingeringListener accepts connections that close in stages (RFC 9112, section 9.6). Some errors are answered before the handler runs,
-// such as a wrong login of a user in the web config file. A plain close would reset the upload before the program has read the answer.
+// such as a wrong login of a user in the web config file. A plain close during the upload would then reset the connection before the
+// program has read the answer.
 type lingeringListener struct{ net.Listener }
 
 // A halfCloser is a TCP connection or a Unix socket.

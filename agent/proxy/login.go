@@ -24,7 +24,8 @@ import (
 )
 
 const (
-	// connectorCacheTTL is how long the proxy caches the login that programs must send, which it reads from Vault's connector/ path.
+	// connectorCacheTTL is how long the proxy caches the connector's login: the user name and password that programs must send to the
+	// proxy, which it reads from Vault's connector/ path.
 	connectorCacheTTL = 10 * time.Second
 	// minConnectorReadInterval is the minimum time between two reads of Vault, however many wrong logins arrive.
 	minConnectorReadInterval = time.Second
@@ -42,8 +43,8 @@ var (
 
 // A caller is a login that the proxy has accepted.
 type caller struct {
-	loginGeneration    int    // of the connector's login at that time
-	user, passwordHash string // a user of the web config file with the password's hash; empty for the connector's login
+	loginGeneration    int    // the generation of the connector's login when the caller was accepted
+	user, passwordHash string // a user of the web config file and its password hash; both empty for the connector's login
 }
 
 // authenticate checks the program's login to the proxy, in the Authorization header or in the SOAP message, or else its session.
@@ -79,7 +80,8 @@ func (x *exchange) authenticate(ctx context.Context) error {
 		return p.errDenied()
 	}
 
-	// The login may have changed since it was cached, so read it again. While Vault is unreachable, the last known one decides.
+	// The connector's login may have changed since it was cached, so read it again. While Vault is unreachable, rely on the cached login,
+	// which did not match.
 	if cached.unreachable && cached.err == nil {
 		return p.errDenied()
 	}
@@ -110,7 +112,8 @@ func (x *exchange) asksForDescription() bool {
 	return r.Method == http.MethodGet && r.ContentLength == 0 && x.service.IsDescription(r.URL.RawQuery)
 }
 
-// identify reports whether one of the logins is the connector's, or that of a user in the web config file.
+// identify returns the caller, and reports whether one of the sent logins is valid for the proxy. A valid login is the known login from
+// Vault's connector/ path, or that of a user in the web config file.
 func (p *Proxy) identify(ctx context.Context, known *connectorLogin, sent []message.Login) (caller, bool) {
 	if known.err != nil || slices.ContainsFunc(sent, known.accepts) {
 		return caller{loginGeneration: known.generation}, known.err == nil
@@ -123,8 +126,9 @@ func (p *Proxy) identify(ctx context.Context, known *connectorLogin, sent []mess
 	return caller{}, false
 }
 
-// finishAuthentication finishes the checks of a request with a valid login. Oracle gets the integration's login in place of one that the request tests,
-// and would confirm it. So each tested login must be valid itself.
+// finishAuthentication records who logged in, and removes the connector's password from the request. It returns an error if a validateLogin
+// operation tests a login that is not valid for the proxy. The proxy replaces the tested login with the integration's, so Oracle would
+// confirm any login.
 func (x *exchange) finishAuthentication(ctx context.Context, known *connectorLogin, who caller) error {
 	x.caller = who
 	if x.body.soap != nil {
@@ -157,15 +161,15 @@ func (x *exchange) stripConnectorPassword(known *connectorLogin) error {
 	return nil
 }
 
-// checkValidateLoginUsers returns an error if the request tests the login of a user who is not the integration's. The password is not compared,
-// because programs keep their old one.
+// checkValidateLoginUsers returns an error if a validateLogin operation tests a user other than the integration's. It does not compare the
+// password, because programs keep sending their old one after a rotation.
 func (x *exchange) checkValidateLoginUsers(ctx context.Context) error {
 	if x.body.soap == nil || len(x.body.soap.ValidateOnlyLogins) == 0 {
 		return nil
 	}
 
 	credential, err := x.proxy.client.Credential(ctx)
-	if err != nil || credential.Password.Reveal() == "" { // with a token, the operation is refused for every name
+	if err != nil || credential.Password.Reveal() == "" { // with a token, sendOnce rejects validateLogin for any user
 		return err
 	}
 
@@ -194,7 +198,7 @@ type connectorLogin struct {
 	err         error // why there is no login
 	readAt      time.Time
 	unreachable bool
-	generation  int // grows when the login is replaced, or returns after a withdrawal
+	generation  int // incremented when the login changes, or is readable again after access was withdrawn
 }
 
 // accepts reports whether the program sent the expected login. Like Oracle, it ignores the case of the user name.
@@ -233,7 +237,8 @@ func (c *connectorLoginCache) get(ctx context.Context, since time.Time) *connect
 	}
 }
 
-// read reads the login from Vault, at least minConnectorReadInterval after the last read. While Vault is unreachable, the last login stays valid.
+// read reads the login from Vault, at least minConnectorReadInterval after the last read. While Vault is unreachable, the last login stays
+// valid.
 func (c *connectorLoginCache) read(ctx context.Context) *connectorLogin {
 	last := c.last.Load()
 	hadLogin := last != nil && last.err == nil
@@ -274,7 +279,7 @@ func (c *connectorLoginCache) read(ctx context.Context) *connectorLogin {
 	// A new generation ends the sessions that were opened with the earlier login.
 	if last != nil {
 		next.generation = last.generation
-		if changed := !last.accepts(next.Login); changed && next.err == nil { // a login with an error accepts none
+		if changed := !last.accepts(next.Login); changed && next.err == nil { // also true if last has an error, as after a withdrawal
 			next.generation++
 		}
 	}

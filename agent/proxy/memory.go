@@ -18,44 +18,46 @@ const (
 	// largeBuffer is the size limit, in bytes, for buffering a WSDL, a feed, or a SOAP request whose login may lie beyond normalBuffer.
 	largeBuffer = 8 << 20
 
-	// sharedMemory is how many bytes the buffers may take in steps, as their bodies arrive.
+	// sharedMemory is the size in bytes of the pool from which all buffers reserve memory step by step, as their bodies arrive.
 	sharedMemory = 3 << 20
-	// replayMemory is how many bytes of sent bodies are kept for another attempt: a normal buffer for each request that a token allows.
+	// replayMemory is how many bytes of sent bodies are kept for another attempt. It has room for 32 normal buffers, because package client
+	// by default sends 32 requests at a time with a token.
 	replayMemory = 32 * (normalBuffer + 1)
-	// streamedReplayMemory is the part of replayMemory that the streamed rest of bodies may fill.
+	// streamedReplayMemory is how much of replayMemory may be in use for a body to keep its streamed bytes, which follow its buffered
+	// beginning.
 	streamedReplayMemory = 6 << 20
 )
 
 // A memoryLimiter limits the bytes that the buffers of all request bodies hold.
 //
-// A buffer grows in the shared memory, so a slow upload holds little more than it has sent. No buffer waits for shared memory, because
-// buffers that are half full would wait for each other forever. If it is used up, a buffer waits until the reserve of its class has room
-// for its final size.
+// A buffer grows step by step in the shared memory, so a slow upload holds little more than it has sent. No buffer waits for shared memory,
+// because half-full buffers would deadlock waiting for each other. If the shared memory is used up, a buffer waits until the fallback
+// memory of its class has room for its final size.
 //
-// A normal buffer that is being sent moves to the kept memory, for which nobody waits. Any other buffer that has been sent stays only
-// until another one needs memory.
+// When a normal buffer is sent, it is counted against replayMemory instead, if there is room. No request ever waits for that memory. Any
+// other buffer that has been sent is kept for a retry only until another buffer needs memory.
 type memoryLimiter struct {
 	shared          *semaphore.Weighted
 	normal, large   bufferClass
 	replayBytesUsed atomic.Int64
 
 	mu                 sync.Mutex       // taken after the lock of a replay
-	reclaimable        map[*replay]bool // sent bodies that hold shared or reserved memory
-	waitingBufferCount int              // buffers that lack memory
+	reclaimable        map[*replay]bool // sent bodies whose shared or fallback memory may be freed
+	waitingBufferCount int              // number of buffers that are waiting for memory
 }
 
-// A bufferClass has the limits for buffers of up to limit bytes.
+// A bufferClass holds the semaphores that are shared by all buffers with one size limit, normalBuffer or largeBuffer.
 type bufferClass struct {
 	limit          int
 	fallbackMemory *semaphore.Weighted
-	inspecting     *semaphore.Weighted // inspecting a body may take several times limit, so bodies take turns
+	inspecting     *semaphore.Weighted // lets one body be inspected at a time, since that may take several times limit bytes
 }
 
 func newMemoryLimiter() *memoryLimiter {
 	class := func(limit, buffers int) bufferClass {
 		return bufferClass{limit, semaphore.NewWeighted(int64(buffers * (limit + 1))), semaphore.NewWeighted(1)}
 	}
-	// The large reserve has room for two buffers, so that one slow upload cannot occupy it.
+	// The fallback memory of the large class has room for two buffers, so that one slow upload cannot occupy all of it.
 	return &memoryLimiter{
 		shared:      semaphore.NewWeighted(sharedMemory),
 		normal:      class(normalBuffer, 16),
@@ -64,7 +66,7 @@ func newMemoryLimiter() *memoryLimiter {
 	}
 }
 
-// tryReserveForReplay reserves n bytes of the kept memory, and reports whether that left at most limit bytes in use.
+// tryReserveForReplay reserves n bytes of replayMemory, and reports whether it did. It fails if more than limit bytes would be in use.
 func (m *memoryLimiter) tryReserveForReplay(n, limit int) bool {
 	if m.replayBytesUsed.Add(int64(n)) <= int64(limit) {
 		return true
@@ -73,7 +75,8 @@ func (m *memoryLimiter) tryReserveForReplay(n, limit int) bool {
 	return false
 }
 
-// tryMarkReclaimable notes that r has been sent and can give up its memory. It returns false if a buffer is waiting for memory already.
+// tryMarkReclaimable records that r has been sent, so that its memory may be freed when another buffer needs it. If a buffer is already
+// waiting for memory, it records nothing and returns false.
 func (m *memoryLimiter) tryMarkReclaimable(r *replay) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -83,21 +86,22 @@ func (m *memoryLimiter) tryMarkReclaimable(r *replay) bool {
 	return m.waitingBufferCount == 0
 }
 
-// unmarkReclaimable undoes offer.
+// unmarkReclaimable removes r from the sent bodies whose memory may be freed for other buffers.
 func (m *memoryLimiter) unmarkReclaimable(r *replay) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	delete(m.reclaimable, r)
 }
 
-// reclaimSentBodies frees the memory that was offered. Further offers fail until done is called.
+// reclaimSentBodies frees the memory of the sent bodies that are marked as reclaimable. Until done is called, the caller counts as waiting
+// for memory, so tryMarkReclaimable fails.
 func (m *memoryLimiter) reclaimSentBodies() (done func()) {
 	m.mu.Lock()
 	m.waitingBufferCount++
-	spare := slices.Collect(maps.Keys(m.reclaimable))
+	sent := slices.Collect(maps.Keys(m.reclaimable))
 	m.mu.Unlock()
 
-	for _, r := range spare {
+	for _, r := range sent {
 		r.freeIfFullySent()
 	}
 
@@ -108,15 +112,16 @@ func (m *memoryLimiter) reclaimSentBodies() (done func()) {
 	}
 }
 
-// A reservation is the part of the shared memory or of a reserve that one buffer holds.
+// A reservation is the amount of shared or fallback memory that one buffer holds.
 type reservation struct {
 	from      *semaphore.Weighted
 	size      int
 	freePages func() // not nil if the buffer comes from allocate
 }
 
-// grow raises r to size bytes of shared memory. If those are not free, it waits for final bytes of reserve.
-func (r *reservation) grow(ctx context.Context, t *ticket, reserve *semaphore.Weighted, size, final int) error {
+// grow enlarges r to size bytes of shared memory. If that much is not free, even after reclaiming sent bodies, grow waits for final bytes
+// of the fallback memory instead.
+func (r *reservation) grow(ctx context.Context, t *ticket, fallback *semaphore.Weighted, size, final int) error {
 	m := t.queue.memory
 	if size <= r.size || r.growShared(m, size) {
 		return nil
@@ -126,12 +131,12 @@ func (r *reservation) grow(ctx context.Context, t *ticket, reserve *semaphore.We
 	if r.growShared(m, size) {
 		return nil
 	}
-	if err := t.acquire(ctx, reserve, final); err != nil {
+	if err := t.acquire(ctx, fallback, final); err != nil {
 		return err
 	}
 
 	r.shrink(0)
-	r.from = reserve
+	r.from = fallback
 	r.size = final
 	return nil
 }
@@ -152,7 +157,7 @@ func (r *reservation) growShared(m *memoryLimiter, size int) bool {
 	return true
 }
 
-// shrink gives up all but size bytes.
+// shrink releases all but size bytes of the reservation.
 func (r *reservation) shrink(size int) {
 	if size < r.size {
 		r.from.Release(int64(r.size - size))
@@ -160,7 +165,7 @@ func (r *reservation) shrink(size int) {
 	}
 }
 
-// free gives up everything. The buffer must not be used afterwards.
+// free releases the whole reservation and any pages from allocate. The buffer must not be used afterwards.
 func (r *reservation) free() {
 	if r.freePages != nil {
 		r.freePages()

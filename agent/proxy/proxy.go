@@ -35,11 +35,11 @@ type Options struct {
 // Result is the outcome of a request. It is always one of the constants below.
 type Result string
 
-// The results.
+// The possible outcomes of a request.
 const (
 	Answered Result = "answered" // the pod answered, with any status but 401
 	Refused  Result = "refused"  // the pod refuses the integration's credential, everywhere or on this path
-	Failed   Result = "failed"   // no credential, no connection, no answer, or no room in the queue
+	Failed   Result = "failed"   // the proxy had no credential, no connection, no answer or no room in the queue
 	Denied   Result = "denied"   // the program's login to the proxy is wrong
 	Invalid  Result = "invalid"  // the request cannot be forwarded as it is
 )
@@ -53,7 +53,7 @@ type Proxy struct {
 	log        hclog.Logger
 	client     *client.Client
 	loginCache *connectorLoginCache // nil if programs need no login
-	users      *web.Users           // whom the proxy accepts beside the connector's login
+	users      *web.Users           // the users of the web config file, accepted in addition to the connector's login
 	sessions   sessionTable
 	queue      *queue
 	reverse    httputil.ReverseProxy
@@ -103,10 +103,10 @@ type exchange struct {
 	body                  *body
 	omitsCredential       bool   // the request is sent without the credential
 	responseBuffered      bool   // the whole response is in memory
-	noCredentialServerURL string // where an anonymous request is sent
+	noCredentialServerURL string // the pod's URL, if omitsCredential is set
 	caller                caller // who logged in to the proxy
 	transportTries        int    // how often http.Transport has tried the current send; used to stop its retries
-	responseHasPassword   bool   // the response contains the password
+	responseHasPassword   bool   // the response contains the integration's password
 	cannotResendAfter417  bool   // the response is a 417 for the proxy's Expect header, and the body cannot be sent again
 }
 

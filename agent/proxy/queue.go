@@ -16,7 +16,8 @@ import (
 
 const (
 	maxWaiting = 512
-	// maxWait is how long a request may wait for memory, for a credential and for its turn. The time of its own upload does not count.
+	// maxWait is how long a request may wait in total for memory, for a credential and for its turn to be sent. The time of its own upload
+	// does not count.
 	maxWait = time.Minute
 	// slowWait is how long a request may wait in the queue before a warning is logged.
 	slowWait = 2 * time.Second
@@ -29,7 +30,7 @@ type queue struct {
 	warningLimiter   rate.Sometimes
 	memory           *memoryLimiter
 	waiting          atomic.Int64 // requests that have not been sent
-	readyToSendCount atomic.Int64 // those of them that need no more of their upload to be sent
+	readyToSendCount atomic.Int64 // waiting requests that need no more of their upload before they can be sent
 	inFlightCount    atomic.Int64 // requests with a credential that wait for Oracle's answer
 }
 
@@ -42,9 +43,9 @@ type ticket struct {
 	queue                     *queue
 	cancel                    context.CancelCauseFunc
 	queued, readyToSend       bool
-	waited                    time.Duration // before since
+	waited                    time.Duration // total of the waits that ended before waitingSince
 	waitingSince              time.Time
-	warningTimer, expiryTimer *time.Timer // nil while the request's time does not count
+	warningTimer, expiryTimer *time.Timer // nil while the request is not waiting, as during its upload
 	sentWithoutCredential     atomic.Bool // the request was sent without a credential, and keeps its place until it is answered
 }
 
@@ -83,7 +84,7 @@ func (t *ticket) startTimers() {
 	t.expiryTimer = time.AfterFunc(maxWait-t.waited, t.expire)
 }
 
-// stopTimers returns false if maxWait has already passed.
+// stopTimers stops counting the request's waiting time. It returns false if maxWait has already passed.
 func (t *ticket) stopTimers() bool {
 	if t.expiryTimer == nil {
 		return true
@@ -114,14 +115,15 @@ func (t *ticket) acquire(ctx context.Context, s *semaphore.Weighted, n int) erro
 	return s.Acquire(ctx, int64(n))
 }
 
-// markReadyToSend notes that the request can be sent. All time until leave counts towards maxWait.
+// markReadyToSend records that enough of the body is buffered to send the request. From then until leave is called, all time counts towards
+// maxWait.
 func (t *ticket) markReadyToSend() {
 	t.readyToSend = true
 	t.queue.readyToSendCount.Add(1)
 	t.startTimers()
 }
 
-// rejoin puts a request that has left back into the queue, which limits its wait for a second attempt.
+// rejoin puts a request back into the queue after it was sent, so that maxWait also limits its wait for a second attempt.
 func (t *ticket) rejoin() {
 	if !t.queued {
 		t.queue.waiting.Add(1)

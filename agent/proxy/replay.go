@@ -9,33 +9,35 @@ import (
 )
 
 const (
-	// pieceSize is how many bytes of kept memory a streamed body takes at a time.
+	// pieceSize is how many bytes of replayMemory a streamed body reserves at a time, to keep what it sends for a retry.
 	pieceSize = 32 << 10
-	// expectTimeout is how long an attempt with Expect waits for the pod's reaction before it sends bytes that cannot be sent again.
+	// expectTimeout is how long an attempt with "Expect: 100-continue" waits for the pod's answer before it sends bytes that cannot be kept
+	// for a retry.
 	expectTimeout = 5 * time.Second
-	// shortExpectTimeout replaces expectTimeout once more has been sent than sockets can hold, which shows that the pod reads the body.
+	// shortExpectTimeout is the shorter wait for the pod's answer to Expect. It applies once more bytes have been sent than the socket
+	// buffers can hold, which shows that the pod is reading the body.
 	shortExpectTimeout = 100 * time.Millisecond
 	socketBuffers      = 5 << 20
 )
 
-// A replay provides a request body for each attempt to send it. It keeps what was sent, as far as memory allows, so that the request can
-// be repeated after a 401 or 417. The transport reads it in a goroutine that may outlive the attempt and the handler.
+// A replay provides a request body for each attempt to send it. It keeps what was sent, as far as memory allows, so that the request can be
+// repeated after a 401 or 417. The transport reads the body in a goroutine that may outlive the attempt and the handler.
 type replay struct {
 	upload        *upload
 	memory        *memoryLimiter
 	length        int64         // -1 if unknown
 	fullyBuffered bool          // the first piece is the entire body
-	readLock      chan struct{} // full while an attempt reads, because an old attempt may still be waiting for bytes that the new one needs
+	readLock      chan struct{} // held during a Read, because an old attempt may still be waiting for bytes that the new one needs
 
 	mu              sync.Mutex
-	pieces          [][]byte    // the body from its start; nil once it cannot be sent again
-	reserved        reservation // for the first piece, unless it has moved to the kept memory
-	replayBytesUsed int         // bytes of the kept memory
+	pieces          [][]byte    // the bytes of the body that are kept for a retry; nil once the body cannot be sent again
+	reserved        reservation // the memory of the first piece; empty if that piece counts against replayMemory
+	replayBytesUsed int         // this body's share of replayMemory
 	latest          *attempt
 	noMoreAttempts  bool // no further attempt will start
 }
 
-// newReplay takes over the buffer of b.
+// newReplay returns a replay of b, and moves b's buffer and its memory reservation to the replay.
 func newReplay(b *body, m *memoryLimiter) *replay {
 	r := &replay{upload: b.upload, memory: m, length: b.upload.length, fullyBuffered: b.fullyBuffered, readLock: make(chan struct{}, 1)}
 	r.pieces = [][]byte{b.head}
@@ -58,7 +60,8 @@ func newReplay(b *body, m *memoryLimiter) *replay {
 func (r *replay) start() *attempt {
 	if r.latest != nil {
 		r.latest.close()
-		// Wait for a running Read. At the end of the upload it fills in the trailers, which the transport reads at the start of an attempt.
+		// Wait for a running Read to return. If that Read reaches the end of the upload, it writes the request's trailers, which would race
+		// with the transport reading them at the start of the new attempt.
 		r.readLock <- struct{}{}
 		<-r.readLock
 	}
@@ -75,7 +78,7 @@ func (r *replay) start() *attempt {
 	return r.latest
 }
 
-// freeAfterLastAttempt frees the memory as soon as the latest attempt has no more use for it.
+// freeAfterLastAttempt rules out further attempts, and frees the kept body as soon as the latest attempt no longer needs it.
 func (r *replay) freeAfterLastAttempt() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -85,7 +88,8 @@ func (r *replay) freeAfterLastAttempt() {
 	}
 }
 
-// freeIfFullySent frees the memory, unless another attempt has started since it was offered.
+// freeIfFullySent frees the kept body if the latest attempt has read all of it and ended. Another attempt may have started since r was
+// marked as reclaimable.
 func (r *replay) freeIfFullySent() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -94,7 +98,7 @@ func (r *replay) freeIfFullySent() {
 	}
 }
 
-// freeBuffersLocked frees the pieces. The lock is held.
+// freeBuffersLocked frees the kept body, which then cannot be sent again. The caller must hold r.mu.
 func (r *replay) freeBuffersLocked() {
 	if r.reserved.size > 0 {
 		r.memory.unmarkReclaimable(r)
@@ -105,13 +109,14 @@ func (r *replay) freeBuffersLocked() {
 	r.replayBytesUsed = 0
 }
 
-// An attempt reads a body from its start.
+// An attempt is the reader for one try at sending a request body. It returns the kept bytes first, and then the rest of the upload.
 type attempt struct {
 	*replay
 	mayPreventRetry bool            // the body is longer than normalBuffer, and sending it may rule out another attempt
-	expectAnswered  <-chan struct{} // if not nil, it is closed when the pod has reacted to Expect
+	expectAnswered  <-chan struct{} // closed when the pod has answered Expect; nil if there is no answer to wait for
 	done            chan struct{}   // closed when the attempt has ended
-	paused          atomic.Bool     // Read blocks until then; an error would make the transport drop the rest of the response
+	// paused makes Read block until the attempt has ended. A read error would make the transport drop the rest of the response.
+	paused atomic.Bool
 
 	// The lock of the replay guards these fields.
 	piece, offset int
@@ -129,7 +134,7 @@ func (a *attempt) Read(p []byte) (int, error) {
 	}
 
 	select {
-	case <-a.done: // the upload is being discarded, so its end is not the end of what was sent
+	case <-a.done: // the rest of the upload is being discarded, so io.EOF would pass a truncated body as complete
 		return 0, net.ErrClosed
 	default:
 		return n, err
@@ -154,7 +159,7 @@ func (a *attempt) read(p []byte) (int, error) {
 	return a.upload.Read(p)
 }
 
-// readPiece copies the next bytes of the pieces to p. It returns 0 and no error if the next bytes must come from the upload.
+// readPiece copies the next kept bytes of the body to p. It returns 0 and no error if the next bytes must come from the upload.
 func (a *attempt) readPiece(p []byte) (int, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -177,12 +182,13 @@ func (a *attempt) readPiece(p []byte) (int, error) {
 	return 0, nil
 }
 
-// atEnd reports whether the attempt has read all pieces. The lock is held.
+// atEnd reports whether the attempt has read all kept bytes of the body. The caller must hold a.mu.
 func (a *attempt) atEnd() bool {
 	return a.pieces == nil || (a.piece == len(a.pieces)-1 && a.offset == len(a.pieces[a.piece]))
 }
 
-// makeRoom returns the unused end of the last piece, after adding a piece if necessary. It returns nil if no more can be kept.
+// makeRoom returns space in which to keep the next bytes of the upload: the unused end of the last piece, after adding a piece if
+// necessary. It returns nil if no more bytes can be kept.
 func (a *attempt) makeRoom() []byte {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -214,7 +220,8 @@ func (a *attempt) extendLastPiece(n int) {
 	}
 }
 
-// awaitExpectAnswer gives the pod a last chance to refuse the request while it can be repeated.
+// awaitExpectAnswer waits a limited time for the pod to answer the Expect header, if one was sent. This is the pod's last chance to refuse
+// the request while the body can still be sent again.
 func (a *attempt) awaitExpectAnswer() {
 	if a.expectAnswered == nil {
 		return
@@ -235,7 +242,8 @@ func (a *attempt) awaitExpectAnswer() {
 	a.expectAnswered = nil
 }
 
-// tryStopBuffering rules out another attempt, so that this one can read on without keeping anything. It returns false if this one has ended.
+// tryStopBuffering frees the kept body, so that a can read the rest of the upload without keeping it. No retry is possible afterwards. If a
+// has already ended, tryStopBuffering does nothing and returns false.
 func (a *attempt) tryStopBuffering() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -245,7 +253,8 @@ func (a *attempt) tryStopBuffering() bool {
 	return !a.ended
 }
 
-// close ends the attempt. If it has sent the whole body, close offers any memory for which other requests may wait.
+// close ends the attempt, and frees the kept body if no attempt will follow. A fully sent body that holds shared or fallback memory is
+// marked as reclaimable, or freed at once if another request is waiting for memory.
 func (a *attempt) close() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -255,7 +264,7 @@ func (a *attempt) close() {
 	a.end()
 }
 
-// end makes later calls of Read fail. The lock is held.
+// end makes later calls of Read fail. The caller must hold a.mu.
 func (a *attempt) end() {
 	if !a.ended {
 		a.ended = true

@@ -37,7 +37,7 @@ func (x *exchange) replaceLinks(response *http.Response) error {
 	return x.replaceJSONLinks(response, links, coding)
 }
 
-// replaceXMLLinks edits a service description or a feed, which must fit into largeBuffer.
+// replaceXMLLinks points the URLs in a WSDL, a schema or an Atom feed at the proxy. The body must fit into largeBuffer.
 func replaceXMLLinks(response *http.Response, links message.LinkRewriter, coding message.Coding) error {
 	text, complete, err := peekDecompressed(response, coding, largeBuffer)
 	if err != nil {
@@ -55,7 +55,7 @@ func replaceXMLLinks(response *http.Response, links message.LinkRewriter, coding
 
 // replaceJSONLinks edits a short JSON body in memory, and any other while it is streamed.
 func (x *exchange) replaceJSONLinks(response *http.Response, links message.LinkRewriter, coding message.Coding) error {
-	// A body that was edited in memory can be sent with a Content-Length, and is not recompressed if it has no links.
+	// Prefer to edit a short body in memory. It can then be sent with a Content-Length, and is not recompressed if it has no links.
 	worthWaiting := response.ContentLength > 0 || coding != "" || noTransform(x.request.Header, response.Header)
 	if response.ContentLength <= normalBuffer && worthWaiting {
 		text, complete, err := peekDecompressed(response, coding, normalBuffer)
@@ -79,8 +79,8 @@ func (x *exchange) replaceJSONLinks(response *http.Response, links message.LinkR
 	return nil
 }
 
-// noTransform reports whether the request or the response asks to leave the content as it is. The proxy then waits for the end of a short
-// response to see whether it must be changed. Links to the pod are replaced all the same.
+// noTransform reports whether the request or the response has "Cache-Control: no-transform". The proxy then buffers a short response, so
+// that it can forward the response untouched if it has no links. Links to the pod are replaced despite the header.
 func noTransform(request, response http.Header) bool {
 	return httpguts.HeaderValuesContainsToken(request["Cache-Control"], "no-transform") ||
 		httpguts.HeaderValuesContainsToken(response["Cache-Control"], "no-transform")
@@ -136,7 +136,8 @@ func (f closerFunc) Close() error { return f() }
 func peek(response *http.Response, limit int) ([]byte, error) {
 	buffer := bytes.NewBuffer(make([]byte, 0, min(response.ContentLength, int64(limit))+bytes.MinRead))
 	_, err := buffer.ReadFrom(io.LimitReader(response.Body, int64(limit)+1))
-	response.Body = readCloser{io.MultiReader(bytes.NewReader(buffer.Bytes()), response.Body), response.Body} // response.Body returns any read error again
+	// After a read error, response.Body returns the same error again.
+	response.Body = readCloser{io.MultiReader(bytes.NewReader(buffer.Bytes()), response.Body), response.Body}
 	return buffer.Bytes(), err
 }
 

@@ -20,7 +20,7 @@ const expectPause = time.Hour
 
 // send takes the request out of the queue, and sends r with the program's body. In a SOAP body, login replaces the program's own login.
 func (x *exchange) send(transport http.RoundTripper, r *http.Request, login message.Login) (*http.Response, error) {
-	if x.omitsCredential { // it stays in the queue, as MaxInFlight does not limit it
+	if x.omitsCredential { // a request for a WSDL stays in the queue until it is answered, as MaxInFlight does not limit it
 		x.ticket.sentWithoutCredential.Store(true)
 	} else {
 		if inTime := x.ticket.leave(); !inTime {
@@ -30,8 +30,8 @@ func (x *exchange) send(transport http.RoundTripper, r *http.Request, login mess
 		defer x.ticket.queue.inFlightCount.Add(-1)
 	}
 
-	refusedAt := x.proxy.expectRejectedAt.Load()
-	mayExpect := refusedAt == nil || time.Since(*refusedAt) >= expectPause
+	rejectedAt := x.proxy.expectRejectedAt.Load()
+	mayExpect := rejectedAt == nil || time.Since(*rejectedAt) >= expectPause
 	response, err := x.sendOnce(transport, r, login, mayExpect)
 
 	// A gateway that refuses the header Expect gets the request again without it (RFC 9110, section 10.1.1).
@@ -41,7 +41,7 @@ func (x *exchange) send(transport http.RoundTripper, r *http.Request, login mess
 		_ = refusal.Body.Close()
 
 		response, err = x.sendOnce(transport, r, login, false)
-		if errors.Is(err, errRefused) { // rewind returns it if the body was not kept
+		if errors.Is(err, errRefused) { // rewind returns errRefused if the body was not kept for a retry
 			x.cannotResendAfter417 = true
 			refusal.Body = http.NoBody
 			return refusal, nil
@@ -70,8 +70,9 @@ func (x *exchange) sendOnce(transport http.RoundTripper, r *http.Request, login 
 		return nil, err
 	}
 
-	// A long body may not be kept for a second attempt, so the pod gets the chance to refuse the credential before it is sent.
-	replayed, _ := original.(*attempt) // nil for a small body
+	// A long body may not fit into the memory for a second attempt, so use Expect to let the pod refuse the credential before the body is
+	// sent.
+	replayed, _ := original.(*attempt) // nil for a body of up to smallBody bytes, which needs no replay
 	if replayed != nil && replayed.mayPreventRetry && mayExpect {
 		var reacted func()
 		r, reacted = withExpect(r, replayed)
@@ -101,14 +102,14 @@ func (x *exchange) sendOnce(transport http.RoundTripper, r *http.Request, login 
 		r.TransferEncoding = []string{"identity"} // keeps Content-Length: 0 on a DELETE
 	}
 
-	x.transportTries = 0 // NewTransport counts from here, to stop the retries of http.Transport
+	x.transportTries = 0 // the Proxy hook in NewTransport counts the tries of this RoundTrip, and fails the second
 	response, err := transport.RoundTrip(r)
 	if err != nil {
 		return nil, explainTransportError(r.URL.Host, err)
 	}
 
 	if replayed != nil && (response.StatusCode == http.StatusUnauthorized || rejectsExpect(response)) {
-		replayed.close() // sending more could only rule out the next attempt
+		replayed.close() // stop sending, because further bytes might not be kept, which would prevent the retry
 	}
 	return response, nil
 }
@@ -116,9 +117,9 @@ func (x *exchange) sendOnce(transport http.RoundTripper, r *http.Request, login 
 // withExpect returns a copy of r that asks for 100 Continue, so that the pod can refuse the credential before the body is sent. The
 // caller must call reacted once the pod has answered.
 func withExpect(r *http.Request, a *attempt) (_ *http.Request, reacted func()) {
-	verdict := make(chan struct{})
-	a.expectAnswered = verdict
-	reacted = sync.OnceFunc(func() { close(verdict) })
+	answered := make(chan struct{})
+	a.expectAnswered = answered
+	reacted = sync.OnceFunc(func() { close(answered) })
 	r = r.Clone(httptrace.WithClientTrace(r.Context(), &httptrace.ClientTrace{Got100Continue: reacted}))
 	r.Header.Set("Expect", "100-continue")
 	r.Close = true // otherwise the transport would send the body even after a refusal
@@ -129,7 +130,7 @@ func withExpect(r *http.Request, a *attempt) (_ *http.Request, reacted func()) {
 // until it is answered.
 type sentBody struct {
 	content atomic.Pointer[io.Reader]
-	attempt *attempt // nil for a small body
+	attempt *attempt // nil for a body of up to smallBody bytes, which needs no replay
 }
 
 func newSentBody(content io.Reader, a *attempt) *sentBody {
@@ -157,8 +158,8 @@ func (b *sentBody) Close() error {
 
 type dialFunc func(ctx context.Context, network, address string) (net.Conn, error)
 
-// withoutWriteErrors returns a copy of transport whose connections report a break only to their reader. A pod may answer in the middle of
-// an upload and then close the connection. After a failed write, http.Transport would drop that answer.
+// withoutWriteErrors returns a copy of transport whose connections ignore write errors, so that only Read reports a broken connection. A
+// pod may answer in the middle of an upload and then close the connection. After a failed write, http.Transport would drop that answer.
 func withoutWriteErrors(transport *http.Transport) *http.Transport {
 	wrap := func(dial dialFunc) dialFunc {
 		if dial == nil {
@@ -179,7 +180,8 @@ func withoutWriteErrors(transport *http.Transport) *http.Transport {
 	return transport
 }
 
-// An ignoreWriteErrorsConn ignores write errors until it is closed. Whatever breaks writing also ends reading, after the bytes that have arrived.
+// An ignoreWriteErrorsConn ignores write errors until it is closed. A broken connection is still noticed, because Read fails too, after it
+// has returned the bytes that have arrived.
 type ignoreWriteErrorsConn struct {
 	net.Conn
 	closed atomic.Bool

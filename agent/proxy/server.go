@@ -50,8 +50,8 @@ func Open(ctx context.Context, c config.Proxy, vault client.Vault, log hclog.Log
 // Close closes the listener of a server that is not running.
 func (s *Server) Close() { _ = s.listener.Close() }
 
-// CheckVaultAccess reads Vault once to detect a missing permission at startup, and logs who can use the proxy. If Oracle refuses the password,
-// CheckVaultAccess only logs a warning, because the proxy resumes once the password is corrected.
+// CheckVaultAccess reads Vault once to detect a missing permission at startup, and logs who can use the proxy. If Oracle refuses the
+// password, CheckVaultAccess only logs a warning, because the proxy resumes once the password is corrected.
 func (s *Server) CheckVaultAccess(ctx context.Context) error {
 	credential, err := s.client.Credential(ctx)
 	if errors.Is(err, client.ErrRefused) {

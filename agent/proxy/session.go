@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	// maxSessions is how many sessions a proxy remembers. Sessions do not expire here, because only Oracle knows when they do.
+	// maxSessions is how many sessions a proxy remembers. The proxy does not expire sessions by age, because only Oracle knows their lifetime.
 	maxSessions = 10_000
 	// maxSessionIDs is how many IDs one session can have, in the answer's body and in cookies.
 	maxSessionIDs = 4
@@ -25,25 +25,25 @@ const (
 	loginAnswerBuffer = 64 << 10
 )
 
-// findSession returns the session of a request that has no valid login, or nil. Every session ID in a SOAP message must be known.
-// Cookies count only if the message has none.
+// findSession returns the known session to which the request belongs, or nil. If a SOAP message has session IDs, they must all name the
+// same known session. Otherwise findSession looks at the cookies.
 func (x *exchange) findSession() *session {
-	application := x.service.PodComponent()
+	component := x.service.PodComponent()
 	sessions := &x.proxy.sessions
-	if application == "" {
+	if component == "" {
 		return nil
 	}
 
 	if soap := x.body.soap; soap != nil && len(soap.Sessions) > 0 {
-		first := sessions.find(application, soap.Sessions[0])
-		if slices.ContainsFunc(soap.Sessions, func(id secret.Value) bool { return sessions.find(application, id) != first }) {
+		first := sessions.find(component, soap.Sessions[0])
+		if slices.ContainsFunc(soap.Sessions, func(id secret.Value) bool { return sessions.find(component, id) != first }) {
 			return nil
 		}
 		return first
 	}
 
 	for _, id := range message.SessionCookies(x.request.Cookies()) {
-		if s := sessions.find(application, id); s != nil {
+		if s := sessions.find(component, id); s != nil {
 			return s
 		}
 	}
@@ -68,7 +68,7 @@ func (x *exchange) resumeSession(ctx context.Context) (bool, error) {
 	switch credential, err := p.client.Credential(ctx); {
 	case err == nil:
 		serverURL = credential.ServerURL
-	case !errors.Is(err, client.ErrRefused): // a session does not need the password
+	case !errors.Is(err, client.ErrRefused): // a refused password does not matter, because a session does not send it
 		return false, err
 	}
 
@@ -91,9 +91,9 @@ func (x *exchange) resumeSession(ctx context.Context) (bool, error) {
 
 // trackSession records the session that Oracle's response opens or closes.
 func (x *exchange) trackSession(response *http.Response) {
-	application := x.service.PodComponent()
+	component := x.service.PodComponent()
 	soap := x.body.soap
-	if x.proxy.loginCache == nil || application == "" || response.StatusCode >= http.StatusBadRequest {
+	if x.proxy.loginCache == nil || component == "" || response.StatusCode >= http.StatusBadRequest {
 		return
 	}
 
@@ -115,7 +115,7 @@ func (x *exchange) trackSession(response *http.Response) {
 			return
 		}
 		ids = append(ids, id)
-	case application != message.ContentServer: // the content server opens a session with any request that logs in
+	case component != message.ContentServer: // only the content server opens a session with any request that logs in
 		return
 	}
 
@@ -128,7 +128,7 @@ func (x *exchange) trackSession(response *http.Response) {
 	x.proxy.sessions.add(&session{
 		caller:    x.caller,
 		serverURL: response.Request.URL.Scheme + "://" + response.Request.URL.Host,
-		group:     sessionGroup{clientIP: host, user: x.caller.user, podComponent: application},
+		group:     sessionGroup{clientIP: host, user: x.caller.user, podComponent: component},
 	}, ids[:min(len(ids), maxSessionIDs)])
 }
 
@@ -156,15 +156,16 @@ type session struct {
 	place *list.Element // in the list of the group; nil once the session has ended
 }
 
-// A sessionKey is the hash of an application's name and a session ID. The ID itself is not kept.
+// A sessionKey is the hash of a pod component's name and a session ID. The ID itself is not kept.
 type sessionKey [sha256.Size]byte
 
-func keyOf(application message.PodComponent, id secret.Value) sessionKey {
-	return sha256.Sum256([]byte(string(application) + "\x00" + id.Reveal()))
+func keyOf(component message.PodComponent, id secret.Value) sessionKey {
+	return sha256.Sum256([]byte(string(component) + "\x00" + id.Reveal()))
 }
 
-// A sessionGroup is the unit of eviction: the largest group gives up a session first. Programs on one machine look alike, so sessions
-// that were used are apart from those that were only opened. A program that logs in endlessly then displaces only unused sessions.
+// A sessionGroup is the key by which sessions are grouped for eviction: a full table evicts from its largest group. The proxy cannot tell
+// programs on one machine apart, so sessions that were resumed are grouped separately from those that were only opened. A program that logs
+// in endlessly then displaces only unused sessions.
 type sessionGroup struct {
 	clientIP, user string
 	podComponent   message.PodComponent
@@ -179,8 +180,8 @@ type sessionTable struct {
 	groups map[sessionGroup]*list.List // each list starts with its least recently used session
 }
 
-func (t *sessionTable) find(application message.PodComponent, id secret.Value) *session {
-	key := keyOf(application, id)
+func (t *sessionTable) find(component message.PodComponent, id secret.Value) *session {
+	key := keyOf(component, id)
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.byKey[key]
@@ -196,7 +197,7 @@ func (t *sessionTable) add(s *session, ids []secret.Value) {
 		t.groups = map[sessionGroup]*list.List{}
 	}
 
-	// The largest group loses its least recently used session; see sessionGroup.
+	// If the table is full, evict the least recently used session of the largest group.
 	if t.count >= maxSessions {
 		largest := list.New()
 		for _, group := range t.groups {
@@ -244,7 +245,8 @@ func (t *sessionTable) clear() {
 	}
 }
 
-// remove deletes s and its keys, except those that a newer session has taken over. The caller must hold t.mu, as for link and unlink.
+// remove deletes s and its keys, except keys that a newer session has taken over. The caller must hold t.mu, as must callers of link and
+// unlink.
 func (t *sessionTable) remove(s *session) {
 	t.unlink(s)
 	for _, key := range s.keys {

@@ -23,7 +23,7 @@ import (
 // faultBuffer is how many bytes of a SOAP response are searched for the password.
 const faultBuffer = 64 << 10
 
-// errBroken is returned when the transport tries to repeat a request because a reused connection broke.
+// errBroken stops http.Transport from repeating a request after a reused connection broke.
 var errBroken = errors.New("the server closed it")
 
 // NewTransport returns the transport for requests to the pod. If roots is nil, the transport trusts the system's CA certificates.
@@ -90,7 +90,7 @@ func (u upstream) RoundTrip(r *http.Request) (*http.Response, error) {
 	return response, nil
 }
 
-// evidenceSender returns what package client needs to know to judge the exchange.
+// evidenceSender returns the facts about the request that package client needs to judge from the response whether Oracle accepted the login.
 func (x *exchange) evidenceSender() *evidence.Sender {
 	return &evidence.Sender{BodyLogin: x.body.soap != nil && x.body.soap.BodyLogin, Decompress: decompress}
 }

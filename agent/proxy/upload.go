@@ -19,7 +19,7 @@ const (
 	// streamStallLimit replaces stallLimit for an HTTP/2 upload that has been answered. A program that stops such an upload waits for
 	// the end of the stream, which net/http sends only when the handler returns.
 	streamStallLimit = 2 * time.Second
-	// chunkStep is how many bytes of a chunked body are read within one time limit. Inside a chunk, net/http returns only when the
+	// chunkStep is how many bytes of a chunked body must arrive within stallLimit. Inside a chunk, a Read of net/http returns only when the
 	// buffer is full, so a slow upload would seem to stall if the buffer were large.
 	chunkStep = 1 << 10
 )
@@ -27,15 +27,16 @@ const (
 // An upload reads a request body from the program, with a time limit for each read. The transport reads it in a goroutine that
 // may outlive the handler.
 type upload struct {
-	body          io.Reader
-	length        int64 // -1 if unknown
-	controller    *http.ResponseController
-	http2         bool
-	readLock      chan struct{}      // full while body is being read
-	checkForLogin func([]byte) error // if not nil, it sees each piece first; its error ends the upload without that piece
+	body       io.Reader
+	length     int64 // -1 if unknown
+	controller *http.ResponseController
+	http2      bool
+	readLock   chan struct{} // full while body is being read
+	// checkForLogin, if not nil, is called with the bytes of each read. If it returns an error, the upload ends without those bytes.
+	checkForLogin func([]byte) error
 
 	mu     sync.Mutex
-	err    error // io.EOF at the end
+	err    error // the error that ended the upload; io.EOF if the whole body arrived
 	closed bool
 }
 
@@ -140,8 +141,8 @@ func (u *upload) close() {
 	u.closed = true
 }
 
-// discard reads and drops the rest of the body while the response is being written, because many programs read nothing until their
-// upload is complete. It starts when unused is closed, or at once if that is nil. The handler must call wait before it returns.
+// discard reads and drops the rest of the body while the response is being written, because many programs read nothing until their upload
+// is complete. It starts when the channel unused is closed, or at once if unused is nil. The handler must call wait before it returns.
 func (u *upload) discard(unused <-chan struct{}) (wait func()) {
 	if u.complete() {
 		return func() {}
@@ -162,12 +163,13 @@ func (u *upload) discard(unused <-chan struct{}) (wait func()) {
 	}
 }
 
-// drain reads the body until it ends or stalls. It also does so after an error of Read, for a program that goes on after a long pause.
+// drain reads and drops the body until it ends or stalls. It does so even if Read has already failed, because a program may resume its
+// upload after a long pause.
 func (u *upload) drain() {
 	limit := stallLimit
 	if u.http2 {
 		limit = streamStallLimit
-		_ = u.controller.SetReadDeadline(clock.Monotonic().Add(limit)) // for a running Read
+		_ = u.controller.SetReadDeadline(clock.Monotonic().Add(limit)) // apply the shorter limit to a Read that is already running
 	}
 
 	u.readLock <- struct{}{}

@@ -15,7 +15,7 @@ var loginPage = regexp.MustCompile(`/(j_security_check|auth_cred_submit)($|[^\w.
 	`^/(cs/login|bi-security-login|adfauthentication|oam|oamsso|oamfed|sso|oauth2|ms_oauth/oauth2|ui/v1/signin)($|/)|` +
 	`^/admin/v1/(password|http)authenticator`)
 
-// IsLoginPage reports whether the path only serves to log in, so that any request body must be taken for a login.
+// IsLoginPage reports whether the path only serves to log in, so that any request body must be assumed to contain a login.
 func (s Service) IsLoginPage() bool {
 	if s.isREST() && !s.has("/j_") && !s.under("/oam/") { // spares most requests the regular expression
 		return false

@@ -5,14 +5,14 @@ import (
 	"io"
 )
 
-// RewriteJSONStream returns a reader that streams r and points its REST links at the proxy. Anything that is not RewriteJSONStream is copied unchanged.
+// RewriteJSONStream returns a reader that streams r and points its REST links at the proxy. Anything that is not JSON is copied unchanged.
 func (l LinkRewriter) RewriteJSONStream(service Service, r io.Reader) io.Reader {
 	f := &filter{src: r}
 	f.write = l.newTokenizer(service, &f.out).write
 	return f
 }
 
-// RewriteJSON is like JSON for a body that is in memory, and copies it only once.
+// RewriteJSON returns the JSON text with its REST links pointed at the proxy. It copies the text only once, unlike RewriteJSONStream.
 func (l LinkRewriter) RewriteJSON(service Service, text []byte) []byte {
 	out := bytes.NewBuffer(make([]byte, 0, len(text)+len(l.ProxyURL)))
 	_ = l.newTokenizer(service, out).write(text, true) // writing to a buffer cannot fail
@@ -20,7 +20,7 @@ func (l LinkRewriter) RewriteJSON(service Service, text []byte) []byte {
 }
 
 func (l LinkRewriter) newTokenizer(service Service, out *bytes.Buffer) *jsonTokenizer {
-	const usualDepth = 6 // of a link in a row of a collection
+	const usualDepth = 6 // the nesting depth of a link in a row of a REST collection
 	return &jsonTokenizer{
 		links:            l,
 		out:              out,

@@ -31,7 +31,7 @@ func (l LinkRewriter) matchPodURL(text string) (int, string) {
 	return 0, ""
 }
 
-// lookahead returns how many bytes of text l.match needs to recognize the pod's URL.
+// lookahead returns how many bytes of text matchPodURL needs to recognize the pod's URL.
 func (l LinkRewriter) lookahead() int { return len(`https:\/\/`) + len(l.PodHost) + len(":443/") }
 
 func (l LinkRewriter) replace(address string) string {
@@ -62,7 +62,7 @@ func (l LinkRewriter) RewriteHeader(header http.Header) {
 // A Format says how links are found in a response body.
 type Format int
 
-// The formats.
+// The formats of a response body.
 const (
 	Opaque Format = iota // a file or business data, which is never changed
 	JSON                 // a REST resource or description
@@ -124,7 +124,8 @@ func (l LinkRewriter) XMLEdits(raw []byte, contentType string) []Edit {
 	return edits
 }
 
-// linkOffsets returns where URLs begin in the element whose start tag was just read, and begins at the offset from.
+// linkOffsets returns the offsets in d.text at which URLs begin in an element. The element's start tag must be the last token read, and
+// from is the offset of that tag.
 func (d *document) linkOffsets(start xml.StartElement, from int) (offsets []int) {
 	tag := d.text[from:d.offset()]
 	for _, match := range attribute.FindAllSubmatchIndex(tag, -1) {

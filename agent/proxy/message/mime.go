@@ -61,7 +61,8 @@ func rootPart(head []byte, contentType string) (part, error) {
 			return part{}, errors.New("its root part has a Content-Transfer-Encoding other than binary or 8bit")
 		}
 
-		// Note where the value of the part's Content-Length lies, so that it can be edited. It is the last one before the content.
+		// Record where the value of the part's Content-Length lies, so that it can be edited. Earlier parts may have that header too, so
+		// take the last match before this part's content.
 		root := part{offset: lines.offset, charset: parameter(p.Header.Get("Content-Type"), "charset")}
 		if p.Header.Get("Content-Length") != "" {
 			for _, found := range contentLength.FindAllSubmatchIndex(head[:root.offset], -1) {

@@ -34,8 +34,8 @@ func (s Service) transfersFiles() bool {
 // isContentService reports whether the path runs a service of the content server, instead of naming a document.
 func (s Service) isContentService() bool { return s.under("/cs/idcplg") && !s.has("/webdav") }
 
-// takesFile reports whether a request body is a user's file, which is never changed. The content server also takes SOAP messages at idcplg,
-// where files come as the parts of a form.
+// takesFile reports whether a request body is a user's file, which the proxy never changes. Not every body for the content server is a
+// file: its path /cs/idcplg also takes SOAP messages, and receives files as the parts of a form.
 func (s Service) takesFile(header http.Header) bool {
 	if !s.under("/cs/") {
 		return s.transfersFiles()
@@ -60,7 +60,7 @@ func (s Service) hasBodyLogins() bool {
 	return (s.isPublisher() || s.isAnalytics()) && !s.ends("wssservice")
 }
 
-// NeedsWholeBody reports whether the header shows that Inspect will ask for the entire body.
+// NeedsWholeBody reports whether the path and the header already show that Inspect needs the entire body to find the login.
 func (s Service) NeedsWholeBody(header http.Header) bool {
 	return s.hasBodyLogins() && s.DeclaresSOAP(header) && !strings.HasPrefix(MediaType(header.Get("Content-Type")), "multipart/")
 }
@@ -84,5 +84,6 @@ var descriptionQuery = regexp.MustCompile(`(?i)(^|&)(\w*wsdl|xsd)($|[=&])`)
 
 // IsDescription reports whether a GET with this query asks for a WSDL or a schema.
 func (s Service) IsDescription(query string) bool {
-	return !s.isREST() && !s.transfersFiles() && (descriptionQuery.MatchString(query) || s.ends(".wsdl") || s.ends(".xsd") || s.ends("/wsdl") || s.has("/wsdl/"))
+	return !s.isREST() && !s.transfersFiles() &&
+		(descriptionQuery.MatchString(query) || s.ends(".wsdl") || s.ends(".xsd") || s.ends("/wsdl") || s.has("/wsdl/"))
 }

@@ -12,14 +12,14 @@ import (
 // A PodComponent is a part of the pod that has its own sessions. It is empty for paths that need a login with every request.
 type PodComponent string
 
-// The applications.
+// The pod components that have sessions.
 const (
 	Publisher     PodComponent = "BI Publisher"
 	Analytics     PodComponent = "Analytics"
 	ContentServer PodComponent = "content server"
 )
 
-// PodComponent returns the application whose sessions are valid for the path.
+// PodComponent returns the part of the pod whose sessions are valid for the path, or "" if there is none.
 func (s Service) PodComponent() PodComponent {
 	switch {
 	case s.isREST(), s.ends("wssservice"):
@@ -83,7 +83,8 @@ func isSessionID(e *element) bool {
 	return strings.EqualFold(e.Name.Local, "sessionID") || strings.EqualFold(e.Name.Local, "bipSessionToken")
 }
 
-// addSession records the text of e, which has been read, as a session ID. Programs that rely on a cookie leave that text empty.
+// addSession records the text of e as a session ID. The element must have been read to its end. Empty text is ignored, because programs
+// that send the ID in a cookie leave the element empty.
 func (in *inspection) addSession(e *element) {
 	if id := strings.TrimSpace(in.doc.value(e)); id != "" {
 		in.Sessions = append(in.Sessions, secret.New(id))

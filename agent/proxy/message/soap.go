@@ -34,7 +34,7 @@ type SOAP struct {
 	BodyLogin bool
 	// NeedsPassword reports whether the operation requires a password, because Oracle documents no way to call it with a token.
 	NeedsPassword bool
-	// ValidateOnlyLogins lists those of Logins that the operation only tests.
+	// ValidateOnlyLogins lists the entries of Logins that a validateLogin operation tests, without opening a session.
 	ValidateOnlyLogins []Login
 	// Sessions lists the session IDs in the message.
 	Sessions []secret.Value
@@ -46,7 +46,8 @@ type SOAP struct {
 	slots   []replacementSlot
 }
 
-// A replacementSlot is a byte range of the envelope to replace. The new text is slot.prefix, the user name or password if any, and slot.suffix.
+// A replacementSlot is a byte range of the envelope to replace. The new text is prefix, then the user name or password if field selects
+// one, then suffix.
 type replacementSlot struct {
 	from, to       int
 	field          loginField
@@ -147,7 +148,7 @@ func (in *inspection) read(contentType string, head []byte, whole bool) (err err
 		return errors.New("it does not begin with XML")
 	}
 
-	// Edits has to correct the part's Content-Length. If the part is cut off, only that header has its size.
+	// SOAP.Edits needs the part's size to correct its Content-Length. If head ends within the part, take the size from that header.
 	if in.root.contentLengthOffsets != nil && !in.root.isComplete {
 		in.root.size, _ = strconv.Atoi(string(head[in.root.contentLengthOffsets[0]:in.root.contentLengthOffsets[1]]))
 	}
@@ -194,8 +195,8 @@ func (in *inspection) inspectEnvelopeChild(e *element) error {
 	return in.doc.children(e, in.inspectOperation)
 }
 
-// inspectHeader marks the logins inside the SOAP header element e for removal. If a Security element holds only logins, header marks the whole
-// element, because Oracle refuses an empty Security element.
+// inspectHeader marks the logins inside the SOAP header element e for removal. If a Security element holds only logins, inspectHeader marks
+// the whole element, because Oracle refuses an empty Security element.
 func (in *inspection) inspectHeader(e *element) error {
 	isSecurity := e.Name.Local == "Security"
 	otherChildren := 0
@@ -217,7 +218,7 @@ func (in *inspection) inspectHeader(e *element) error {
 		return err
 	})
 
-	// One slot for the whole element replaces those of its logins.
+	// If a Security element holds only logins, remove the whole element instead of each login.
 	if err == nil && isSecurity && otherChildren == 0 && len(in.slots) > firstSlot {
 		in.slots = append(in.slots[:firstSlot], replacementSlot{from: e.from, to: e.to})
 	}
@@ -246,8 +247,8 @@ func (in *inspection) addLogin(username, password *element) {
 	in.Logins = append(in.Logins, Login{strings.TrimSpace(in.doc.value(username)), secret.New(in.doc.value(password))})
 }
 
-// requirePlainText reads a user name or password element. It fails if the element has children, refers to another element (href, ref), or
-// has an id by which other elements could refer to it.
+// requirePlainText reads a user name or password element to its end. It returns an error if the element has children, refers to another
+// element (href, ref), or has an id by which other elements could refer to it.
 func (in *inspection) requirePlainText(e *element) error {
 	err := errors.New("its login is a reference instead of text")
 	if slices.ContainsFunc(e.Attr, func(a xml.Attr) bool { return slices.Contains([]string{"href", "ref", "id"}, a.Name.Local) }) {
@@ -291,7 +292,7 @@ func (in *inspection) inspectOperation(e *element) error {
 		return nil
 	}
 
-	// A WSSService has its login in the SOAP header, so it needs none among the parameters.
+	// A service whose name ends in WSSService takes its login from the SOAP header, so the operation's parameters need not have one.
 	loginInHeader := in.service.ends("wssservice")
 	in.needsWholeBody = in.needsWholeBody || !loginInHeader
 	found, fallbackUser, err := in.readParameters(e, parameters)
@@ -301,11 +302,12 @@ func (in *inspection) inspectOperation(e *element) error {
 
 	expectsLogin := needsPassword && parameters != nil && in.service.hasBodyLogins()
 	switch {
-	case len(found) == 0 && expectsLogin: // some services take parameters by position
+	case len(found) == 0 && expectsLogin: // some services take parameters by position, so a password could have any name
 		return errors.New("its login operation has no parameter named password")
 	case len(found) == 0, len(found[passwordField]) == 0 && loginInHeader:
 		return nil
-	case !in.service.isPublisher() && !in.service.isAnalytics(): // another service might store or return the password
+	// Only BI Publisher and Analytics get the integration's password in the body. Another service might store or return it.
+	case !in.service.isPublisher() && !in.service.isAnalytics():
 		return errors.New("it has a login for BI Publisher or Analytics, but is addressed to another service")
 	case len(found[passwordField]) != 1 || len(found[usernameField]) > 1:
 		return errors.New("its operation does not have exactly one login")
@@ -325,7 +327,7 @@ func (in *inspection) inspectOperation(e *element) error {
 	in.BodyLogin = true
 	in.NeedsPassword = in.NeedsPassword || needsPassword
 
-	// An operation that needs a password is a login. validateLogin only tests it, and the others open a session.
+	// An operation that needs a password is a login. The operation validateLogin only tests the login, and any other opens a session.
 	if operation == "validatelogin" {
 		in.ValidateOnlyLogins = append(in.ValidateOnlyLogins, in.Logins[len(in.Logins)-1])
 	} else if needsPassword {
@@ -363,7 +365,8 @@ func (in *inspection) readParameters(e *element, parameters map[string]loginFiel
 	return found, fallbackUser, err
 }
 
-// markForReplacement marks the content of e to be replaced by the user name or password, as f selects. It expands <a/> to <a></a> and drops xsi:nil.
+// markForReplacement marks the content of e to be replaced by the user name or password, as f selects. It expands <a/> to <a></a> and drops
+// xsi:nil.
 func (in *inspection) markForReplacement(e *element, f loginField) {
 	tag := string(in.doc.text[e.from:e.contentOffset])
 	s := replacementSlot{from: e.from, to: e.to, field: f}

@@ -39,7 +39,7 @@ var declaredEncoding = regexp.MustCompile(`^\s*<\?xml[^>]*\sencoding\s*=\s*["'](
 // charsetOf returns the character set of an XML document, or nil for UTF-8. In order of precedence, it uses the first bytes, the
 // charset label from Content-Type, and the XML declaration.
 func charsetOf(raw []byte, label string) (encoding.Encoding, error) {
-	// A document begins with a byte order mark or an ASCII character, so its zero bytes show the wide encodings.
+	// A document begins with a byte order mark or an ASCII character, so its first four bytes reveal UTF-16 and UTF-32.
 	var b [4]byte
 	switch n := copy(b[:], raw); {
 	case n < len(b), bytes.HasPrefix(raw, []byte("\ufeff")):
@@ -112,7 +112,7 @@ func (d *document) next() (xml.Token, int, error) {
 	case d.depth > maxDepth:
 		err = fmt.Errorf("its elements are nested more than %d deep", maxDepth)
 	case err == nil, errors.Is(err, io.EOF):
-	case d.unread.Len() < utf8.UTFMax: // the text ends here, perhaps within a character
+	case d.unread.Len() < utf8.UTFMax: // the error is at the end of the text, which may be cut off within a character
 		err = io.ErrUnexpectedEOF
 	default:
 		err = fmt.Errorf("it is not well-formed XML 1.0 near byte %d", from)
