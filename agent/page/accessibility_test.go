@@ -236,7 +236,7 @@ func TestEveryPageObeysContentSecurityPolicy(t *testing.T) {
 	}
 }
 
-// Every coloured mark also has a word, and each tone has its own shape.
+// Every coloured badge also has a label, and each tone has its own shape.
 func TestNoStateIsShownByColourAlone(t *testing.T) {
 	for name, page := range everyPage(t) {
 		for _, sign := range byClass(page, "mark") {

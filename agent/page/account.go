@@ -22,7 +22,7 @@ type accountCard struct {
 	Checklist            []checkItem
 	Modules              []moduleLine
 	ExcessModules        []string
-	ExcessModulesChecked bool // Excess, the unneeded modules that the user can access, has been determined by a check
+	ExcessModulesChecked bool // a check has looked for unneeded modules that the user can access
 	DirectoryFacts       []fact
 	StandbyFacts         []fact // set only for a standby account
 }
@@ -66,7 +66,8 @@ func accountOf(r statusRow, s statusDetails, now time.Time) accountCard {
 	return a
 }
 
-// markProblemsAsPast marks the problems among the directory's facts as past.
+// markProblemsAsPast removes the highlight from each problem that the directory reported about the user, such as a lock, and adds a note
+// that a login has worked since.
 func markProblemsAsPast(facts []fact) {
 	for i := range facts {
 		if facts[i].Tone == toneCritical {
@@ -76,8 +77,8 @@ func markProblemsAsPast(facts []fact) {
 	}
 }
 
-// checklistItems returns the account's setup checklist in a fixed order, followed by any items added by a newer engine. Unless the login works,
-// an item that only a login can pass is shown as a past result.
+// checklistItems returns the account's setup checklist in a fixed order, followed by any items added by a newer engine. While the login
+// does not work, a passed item that needs a working login is shown as "passed earlier".
 func (s statusDetails) checklistItems(loginWorks bool) []checkItem {
 	words := map[string]string{
 		"account_active":     "The account is usable",

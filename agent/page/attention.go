@@ -14,7 +14,8 @@ import (
 // maxIntegrationProblems is the most integration problems that the index page shows in its Problems section. A link leads to the rest.
 const maxIntegrationProblems = 12
 
-// integrationProblem is the template data for a problem that integrations share. The embedded line describes the most urgent of them.
+// integrationProblem is the template data for a problem of one or more integrations. The embedded integrationLine describes the most urgent
+// of them.
 type integrationProblem struct {
 	integrationLine
 	diagnosis
@@ -30,7 +31,8 @@ type integrationProblem struct {
 // maxNamesPerProblem is the most owners, and the most further integrations, that the page names for one problem.
 const maxNamesPerProblem = 8
 
-// splitUnsharedProblems gives each integration a row of its own, unless its problem is shared. Among equally urgent rows, shared ones come first.
+// splitUnsharedProblems splits each group into one problem per integration, unless its integrations share a cause or are many. It sorts the
+// result by urgency, and puts groups before single integrations that are equally urgent.
 func splitUnsharedProblems(groups []estate.Problem) []estate.Problem {
 	var problems []estate.Problem
 	for _, group := range groups {
@@ -50,7 +52,8 @@ func splitUnsharedProblems(groups []estate.Problem) []estate.Problem {
 }
 
 // problemsOf groups the integrations that need attention. It leaves out those that fail only because of their signer, and returns the
-// mounts and names of these signers, which the page reports instead. It also reports a directory's expiry only for the directory.
+// mounts and names of these signers, which the page reports instead. It also leaves out integrations whose problem is that their
+// directory's own password expires, because the page reports that for the directory.
 func problemsOf(rows []statusRow, signers []signerLine) (problems []estate.Problem, blamed map[[2]string]bool) {
 	failing := map[[2]string]bool{}
 	blamed = map[[2]string]bool{}
@@ -72,7 +75,8 @@ func problemsOf(rows []statusRow, signers []signerLine) (problems []estate.Probl
 	return splitUnsharedProblems(estate.GroupProblemsByCause(statuses)), blamed
 }
 
-// integrationProblemOf returns the view of a problem: its first integration in full, and up to maxNamesPerProblem others and owners by name.
+// integrationProblemOf returns the view of a problem. The view describes the first affected integration in full, and names up to
+// maxNamesPerProblem further integrations and as many owners.
 func integrationProblemOf(s estate.Snapshot, p estate.Problem, whole estate.Causes, q query, now time.Time) integrationProblem {
 	advice, adviceFitsAll := p.Advice(whole)
 	mount := &s.Mounts[slices.IndexFunc(s.Mounts, func(m estate.Mount) bool { return m.Path == p[0].Mount })]
@@ -109,8 +113,9 @@ func integrationProblemOf(s estate.Snapshot, p estate.Problem, whole estate.Caus
 	return it
 }
 
-// withoutRotationOffWarning returns warnings about r without the one that offers to turn rotation on. After an import, nearly every row would repeat it, and
-// the summary counts these integrations. Warnings have no codes, so it is recognized by its command.
+// withoutRotationOffWarning returns the warnings about r, except the one that suggests turning scheduled rotation on. After an import,
+// nearly every row would repeat that warning, and the page's summary already counts these integrations. Warnings have no codes, so the
+// warning is recognized by the command in its text.
 func withoutRotationOffWarning(r statusRow, warnings []string) []string {
 	return slices.DeleteFunc(slices.Clone(warnings), func(w string) bool { return r.RotationOff() && strings.Contains(w, "auto_rotate=true") })
 }
@@ -128,10 +133,11 @@ type problemEntry struct {
 	IntegrationProblem *integrationProblem
 	Directory          *directoryLine
 	Signer             *signerLine
-	disabled           bool // somebody has disabled it in Vault
+	disabled           bool // an operator has disabled the integration or signer in Vault
 }
 
-// rank returns a sort key that is lowest for the most urgent problem. It orders like estate.CompareUrgency.
+// rank returns a sort key that is lowest for the most urgent problem. Like estate.CompareUrgency, it orders by severity, and within a
+// severity puts entries that are disabled in Vault last.
 func (t problemEntry) rank() int {
 	var m badge
 	switch {
@@ -149,8 +155,9 @@ func (t problemEntry) rank() int {
 	return 2 * toneRank(m.Tone)
 }
 
-// problemEntriesOf returns the problems that match q, the most urgent first, and the number of integrations whose problems exceed maxIntegrationProblems.
-// Among equally urgent problems, signers and directories come first, because many integrations depend on them.
+// problemEntriesOf returns the problems that match q, the most urgent first, and the number of integrations whose problems are omitted
+// because of maxIntegrationProblems. Among equally urgent problems, signers and directories come first, because many integrations depend on
+// them.
 func problemEntriesOf(s estate.Snapshot, v indexView, rows []statusRow, q query, now time.Time) (all []problemEntry, more int) {
 	problems, blamed := problemsOf(q.filter(rows, now), v.Signers)
 	for _, l := range v.Signers {
@@ -165,7 +172,7 @@ func problemEntriesOf(s estate.Snapshot, v indexView, rows []statusRow, q query,
 		}
 	}
 
-	// A filter may hide that the pod rejects others too.
+	// Shared causes are looked for among all integrations, because q may filter out other users that the same pod rejects.
 	var whole estate.Causes
 	if slices.ContainsFunc(problems, func(p estate.Problem) bool { return p[0].State == account.StateRejected }) {
 		whole = estate.CausesIn(s.Statuses())

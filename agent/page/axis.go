@@ -75,11 +75,11 @@ func (a axis) placePins(pins []pin) []pin {
 	return pins
 }
 
-func pinAt(word string, at *time.Time, now time.Time, t tone) pin {
+func pinAt(label string, at *time.Time, now time.Time, t tone) pin {
 	if at == nil || at.IsZero() {
 		return pin{}
 	}
-	return pin{Label: word, At: momentOf(at, now), Tone: t, time: *at}
+	return pin{Label: label, At: momentOf(at, now), Tone: t, time: *at}
 }
 
 // tick is a date or hour under the axis.
@@ -114,7 +114,7 @@ func (a axis) ticks() []tick {
 		}
 	}
 
-	// Steps of several years begin at a multiple of their length.
+	// If the ticks are several years apart, they fall on years that are multiples of that interval, such as 2025 and 2030.
 	year := a.from.UTC().Year()
 	first := time.Date(year-year%max(1, months/12), 1, 1, 0, 0, 0, 0, time.UTC)
 	return a.marks(first, func(t time.Time) time.Time { return t.AddDate(0, months, 0) }, func(t time.Time) string {

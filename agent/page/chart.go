@@ -33,7 +33,8 @@ const (
 
 // layout returns a copy of c with its vertical positions set.
 func (c chart) layout() *chart {
-	// From the top, a chart has the lanes of its pins, the bars, the ribbon of states and the axis. Lane 0 is the lowest.
+	// From top to bottom, a chart has the rows (lanes) of its markers, the bars of the password's lifetime, the bar of states (the ribbon)
+	// and the axis. Lane 0 is the lowest row.
 	lanes := 1
 	for _, p := range c.Pins {
 		lanes = max(lanes, p.Lane+1)
@@ -114,7 +115,8 @@ func lifetimeChartOf(r statusRow, events []estate.Event, now time.Time) *chart {
 	return c.layout()
 }
 
-// addLifetimeBars adds three bars, each drawn over the one before: the password's whole life, the time of the warning, and the time so far.
+// addLifetimeBars adds three bars, each drawn over the one before: the password's whole lifetime, the period in which the engine warns of
+// the expiry, and the part of the lifetime that has passed.
 func (c *chart) addLifetimeBars(a axis, r statusRow, now time.Time) {
 	end := a.to
 	if r.Expiry != nil {
@@ -148,7 +150,8 @@ func axisFor(pins []pin, now time.Time) (axis, bool) {
 	return newAxis(times...), true
 }
 
-// timeUnlessNear returns its first argument, or nil if the two times are less than gap apart, so that a chart marks one event only once.
+// timeUnlessNear returns at, or nil if at is less than gap away from other. It keeps a chart from showing two markers for one event, such
+// as a check and its login.
 func timeUnlessNear(at, other *time.Time, gap time.Duration) *time.Time {
 	if at == nil || other == nil || at.Sub(*other).Abs() >= gap {
 		return at

@@ -114,7 +114,8 @@ func TestPasswordLifeChart(t *testing.T) {
 	}
 
 	set, expires, spent := c.Pins[0].X, c.Pins[3].X, c.LifetimeBars[2]
-	if math.Abs(c.LifetimeBars[0].X-set) > 0.01 || math.Abs(c.LifetimeBars[0].X+c.LifetimeBars[0].Width-expires) > 0.01 || math.Abs(spent.X+spent.Width-c.NowX) > 0.01 {
+	if math.Abs(c.LifetimeBars[0].X-set) > 0.01 || math.Abs(c.LifetimeBars[0].X+c.LifetimeBars[0].Width-expires) > 0.01 ||
+		math.Abs(spent.X+spent.Width-c.NowX) > 0.01 {
 		t.Errorf("the life is drawn from %v, over %v", c.LifetimeBars[0], spent)
 	}
 	if last := c.States[len(c.States)-1]; last.Tone != toneCritical || math.Abs(last.X+last.Width-c.NowX) > 0.01 || last.Height <= c.States[0].Height {

@@ -33,8 +33,8 @@ func passwordFaultText(fault estate.PasswordFault) string {
 	return ""
 }
 
-// effectivePasswordExpiry returns the time by which passwords are sorted: the expiry date, now if Oracle has ended the password before that date, or
-// nil if there is no date that applies.
+// effectivePasswordExpiry returns the time by which passwords are sorted, which is normally the expiry date. It returns now if Oracle has
+// expired the password early or requires a new one, and nil if no date applies.
 func effectivePasswordExpiry(r statusRow, now time.Time) *time.Time {
 	switch r.FaultBeforeExpiry(now) {
 	case estate.NoPasswordFault:
@@ -56,8 +56,9 @@ func affectsOnlyPassword(reason account.Reason) bool {
 	return false
 }
 
-// tokenInDoubt reports whether the integration has a problem that its token's last success does not rule out. A refused login without
-// a known cause is such a problem, because the user may be locked, and a token that was issued before the lock may still be accepted.
+// tokenInDoubt reports whether the integration has a problem that may stop its tokens too, although the token's own status is not critical.
+// An example is a refused login without a known cause: the user may be locked, and the token's last check may have passed only because the
+// token was issued before the lock.
 func tokenInDoubt(r statusRow) bool {
 	return r.Token != nil && r.Token.Severity != account.SeverityCritical && needsAttention(r) && !loginWorks(r) && !affectsOnlyPassword(r.Reason)
 }
@@ -75,8 +76,8 @@ func impliesWorkingToken(step estate.MigrationStep) bool {
 	return step == estate.StepReaders || step == estate.StepWait || step == estate.StepRemove || step == estate.StepDone
 }
 
-// stepOf returns the next step of the move to tokens. It returns stepRepair in place of a step that says that the token works while
-// applications may be unable to log in. A password that Oracle no longer accepts needs no repair, because the move is the repair.
+// stepOf returns the next step of the move to tokens. If that step implies a working token, but applications may be unable to log in, it
+// returns stepRepair instead. The exception is that Oracle has ended password logins, because moving to tokens is the repair for that.
 func stepOf(r statusRow, now time.Time) estate.MigrationStep {
 	step := r.NextStep(now)
 	failing := r.Critical() || (needsAttention(r) && !loginWorks(r))
@@ -86,8 +87,8 @@ func stepOf(r statusRow, now time.Time) estate.MigrationStep {
 	return step
 }
 
-// badgeSince returns when the condition in the badge began. That is known only if the badge names the state, because a state can be much
-// older than its present reason.
+// badgeSince returns when the condition that r's badge names began. It returns nil if the badge names a reason instead of the state,
+// because only the start of the state is known, and a state can be much older than its present reason.
 func badgeSince(r statusRow) *time.Time {
 	if !strings.HasPrefix(badgeOf(r).Label, stateLabel(r.State)) {
 		return nil
@@ -103,7 +104,8 @@ func attemptsLeft(r statusRow) *int {
 	return r.AttemptsLeft
 }
 
-// directoryViewOutdated reports whether a login has worked since the directory was last read, and the state still says so.
+// directoryViewOutdated reports whether the directory's data about the user is outdated: a login has worked since the data was read, and
+// the integration's state says that logins still work.
 func directoryViewOutdated(r statusRow, s statusDetails) bool {
 	text, _ := s.DirectoryView["observed_time"].(string)
 	observed, err := time.Parse(time.RFC3339, text)

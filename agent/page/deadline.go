@@ -13,7 +13,7 @@ type deadline struct {
 	Text                string
 	Headline            string // the page's heading, if nothing else is wrong
 	Tone                tone
-	NeededPasswordCount int // see estate.Deadline
+	NeededPasswordCount int // the number of integrations that have this deadline and still need a password
 }
 
 // deadlinesOf returns a deadline for each date that the mounts have, the earliest first.
@@ -48,7 +48,8 @@ func deadlineOf(from estate.Deadline, now time.Time) deadline {
 // Urgent reports whether the deadline is near or past, and a password is still needed.
 func (d deadline) Urgent() bool { return d.Tone == toneWarning || d.Tone == toneCritical }
 
-// nextDeadline returns the earliest deadline for which a password is still needed, or else the earliest of all.
+// nextDeadline returns the earliest deadline that affects an integration that still needs its password. If there is no such deadline, it
+// returns the earliest of all.
 func nextDeadline(deadlines []deadline) deadline {
 	if len(deadlines) == 0 {
 		return deadline{}

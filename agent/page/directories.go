@@ -32,7 +32,7 @@ func directoriesOf(mounts []mountLine, now time.Time) (lines []directoryLine, in
 				StaleDataText: m.StaleDataText,
 				HasProblem:    estate.NeedsAttention(severity),
 			}
-			if d.DisplayState() != estate.DirectoryRotationFailed { // otherwise the message has the error
+			if d.DisplayState() != estate.DirectoryRotationFailed { // after a failed rotation, the message already includes the error
 				_, failure := estate.ParseRotationError(d.RotationError)
 				view.RotationError = cmp.Or(failure, d.RotationError)
 			}

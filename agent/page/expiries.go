@@ -39,7 +39,7 @@ func expiryHistogramOf(all []statusRow, q query, now time.Time) *expiryHistogram
 	for _, r := range all {
 		end := effectivePasswordExpiry(r, now)
 		switch {
-		case r.Access == account.AccessToken: // no password
+		case r.Access == account.AccessToken: // an integration without a password is not counted
 		case r.MaxAgeUnenforced():
 			h.Unenforced++
 		case end == nil || end.IsZero() || r.FaultBeforeExpiry(now) == estate.PasswordMustChange:

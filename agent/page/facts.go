@@ -212,13 +212,15 @@ func tokenFacts(r statusRow, now time.Time) panel {
 		fact{Term: "Last accepted", At: momentOf(r.Token.LastSuccess, now)}, ends)
 }
 
-// usageFacts returns the Use panel. It is empty for a client secret without a read, because an older engine counts none.
+// usageFacts returns the Use panel, which counts the reads of the credential. The panel is empty for a client secret with no recorded read,
+// because an older engine does not count reads of client secrets, so a count of zero could be wrong.
 func usageFacts(r statusRow, s statusDetails, now time.Time) panel {
 	if s.Usage == nil || (r.HasClientSecret() && s.Usage.LastRead == nil) {
 		return panel{}
 	}
 
-	const asOf = "as of the last check" // a read alone does not always update the engine's report
+	// The figures can be as old as the last check, because reading the credential does not always update the engine's status report.
+	const asOf = "as of the last check"
 	read := fact{Term: "Last read", At: momentOf(s.Usage.LastRead, now), Note: asOf}
 	if !read.At.Known {
 		read.Text = "not since the engine started"

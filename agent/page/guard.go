@@ -35,7 +35,8 @@ func guardRank(r statusRow, now time.Time) int {
 	return guardNoFailedLogins
 }
 
-// holdLabel describes a hold. It has no colour of its own, because a hold is the result of a problem and not its cause.
+// holdLabel is the text shown while the lockout guard holds the engine's logins. It is not highlighted, because a hold is the result of a
+// problem and not its cause.
 const holdLabel = "the engine waits"
 
 func guardOf(r statusRow, now time.Time) guard {

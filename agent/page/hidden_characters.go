@@ -41,11 +41,11 @@ func isControlChar(r rune) bool {
 	switch {
 	case r == '\n', r == '\t', r == '\r':
 		return false
-	case r < ' ', r >= 0x7f && r < 0xa0: // C0, delete, C1
+	case r < ' ', r >= 0x7f && r < 0xa0: // the C0 control characters, DEL and the C1 control characters
 		return true
 	case r == 0x061c, r == 0x200e, r == 0x200f: // directional marks
 		return true
-	case r >= 0x202a && r <= 0x202e, r >= 0x2066 && r <= 0x2069: // embeddings, overrides, isolates
+	case r >= 0x202a && r <= 0x202e, r >= 0x2066 && r <= 0x2069: // Unicode's bidirectional embeddings, overrides and isolates
 		return true
 	}
 

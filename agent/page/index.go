@@ -104,7 +104,8 @@ func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 		}
 	}
 
-	// The problems are collected before the query filters the tables of directories and signers.
+	// Collect the problems before filtering the directories and signers, because a signer that q does not match can still be the cause of a
+	// matching integration's problem.
 	var troubledDirectories, troubledSigners int
 	v.Directories, troubledDirectories = directoriesOf(v.Mounts, now)
 	v.Signers, troubledSigners = signersOf(v.Mounts, now)
@@ -126,7 +127,9 @@ func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 	// If the mounts were read and are empty, the page shows how to add the first integration.
 	v.ShowGettingStarted = len(all) == 0 && len(s.Mounts) > 0 && len(v.Unread) == 0 && s.AllMountsRead()
 
-	if !q.filtered() { // these summarize all integrations, and would stand between a search and its results
+	// The expiry histogram and the migration summary cover all integrations. A filtered page omits them, because they would appear
+	// between the search form and its results.
+	if !q.filtered() {
 		v.Expiries = expiryHistogramOf(all, q, now)
 		v.Migration = migrationOf(nextDeadline(v.Deadlines), all, q, now)
 	}
@@ -148,7 +151,8 @@ func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 	return v
 }
 
-// nameOnlyPodOnce moves the pod's host from the lines of v to v.Pod, if all integrations have the same one.
+// nameOnlyPodOnce sets v.OnlyPodHost if all integrations are on the same pod, and clears that host in v's rows, so that the page names it
+// only once.
 func (v *indexView) nameOnlyPodOnce(all []statusRow) {
 	if len(all) == 0 || slices.ContainsFunc(all, func(r statusRow) bool { return r.ServerURL != all[0].ServerURL }) {
 		return
@@ -238,7 +242,8 @@ func countRows(all []statusRow, match func(statusRow) bool) int {
 	return n
 }
 
-// assumedExpiryText returns a sentence about the passwords that may expire before the date by which the page orders and counts them, or "".
+// assumedExpiryText returns a sentence that counts the passwords that were stored without a date, and so may expire earlier than the page
+// shows. It returns "" if there are none.
 func assumedExpiryText(all []statusRow, now time.Time) string {
 	n := countRows(all, func(r statusRow) bool {
 		return r.ExpiryAssumed(now) && !r.UnusableBeforeExpiry(now) && !r.MaxAgeUnenforced()

@@ -18,7 +18,7 @@ type historyResult struct {
 type integrationView struct {
 	Frame             frame
 	Line              integrationLine
-	ReadStatusCommand string // the command that reads the status
+	ReadStatusCommand string
 	Receivers         []string
 	Mount             mountLine
 	Account           accountCard
@@ -27,7 +27,7 @@ type integrationView struct {
 	ChecksChart       *chart
 	Step              *migrationAdvice // nil if the engine does not support tokens
 	Facts             []panel
-	LastRolesChange   fact // the last change of roles; zero if there is none
+	LastRolesChange   fact // zero if no change of the user's roles is known
 	NoPassword        bool
 	History           []eventLine
 	// HistoryFault is the error message if the history could not be read.
@@ -86,7 +86,7 @@ func integrationOf(r statusRow, history historyResult, now time.Time, f frame) i
 	if r.Access != "" {
 		step := migrationAdviceOf(r, now, len(r.Usage.Readers))
 		repairComesFirst := r.Action != "" || needsAttention(r)
-		step.Action.NoHighlight = step.Action.NoHighlight || repairComesFirst // a plain command is not highlighted
+		step.Action.NoHighlight = step.Action.NoHighlight || repairComesFirst
 		if step.aboutToken() && r.Token.Reason == r.Reason {
 			step.diagnosis = diagnosis{Message: "The cause and its repair are at the top of this page."}
 		}
@@ -103,7 +103,7 @@ func integrationOf(r statusRow, history historyResult, now time.Time, f frame) i
 		v.Standby = standbyOf(r, s, now)
 	}
 	if v.Step != nil && v.Standby != nil && v.Standby.Action.Line != "" {
-		v.Step.Action.NoHighlight = true // the repair of the standby comes before the move to tokens
+		v.Step.Action.NoHighlight = true // the command that repairs the standby account must be run before the migration's
 	}
 
 	v.Frame.Title = r.Name + ": " + v.Line.Badge.Label

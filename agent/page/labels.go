@@ -52,8 +52,8 @@ func stateBadge(state account.State, severity account.Severity) badge {
 // badgeOf returns the badge of an integration. It names the state, unless the state's name would mislead.
 func badgeOf(r statusRow) badge {
 	m := stateBadge(r.State, severityOf(r))
-	if word := reasonLabel(r.Reason); word != "" {
-		m.Label = word
+	if label := reasonLabel(r.Reason); label != "" {
+		m.Label = label
 	} else if r.State == account.StateOK && needsAttention(r) {
 		m.Label = "Needs attention"
 	} else if r.Reason == account.ReasonExpiring && r.MaxAgeUnenforced() {
@@ -62,10 +62,11 @@ func badgeOf(r statusRow) badge {
 	return m
 }
 
-// disabledInVault is the badge of an integration or signer that an operator has disabled.
+// disabledInVault is the badge label of an integration or signer that an operator has disabled.
 const disabledInVault = "Disabled in Vault"
 
-// reasonLabel returns a label for a problem in the state ok, or for one that its state does not describe well. Otherwise it returns "".
+// reasonLabel returns a badge label for a reason whose state would mislead: the state is ok despite the problem, or its name does not
+// describe the problem well. For all other reasons, it returns "".
 func reasonLabel(reason account.Reason) string {
 	switch reason { //nolint:exhaustive // the state names the others
 	case account.ReasonDisabledInVault:

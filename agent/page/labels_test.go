@@ -127,10 +127,11 @@ func TestGuardOf(t *testing.T) {
 			estate.Status{Held: true, RefusedLogins: 2, AttemptsLeft: &five},
 			holdLabel, "2 failed logins, 5 left before lockout", toneQuiet,
 		},
-		"timed hold":             {estate.Status{Held: true, HeldUntil: &later, RefusedLogins: 1}, holdLabel, "1 failed login", toneQuiet},
-		"a hold that is over":    {estate.Status{Held: true, HeldUntil: &past, RefusedLogins: 1}, "1 failed login", "", toneWarning},
-		"an end without a hold":  {estate.Status{HeldUntil: &later}, "", "", toneQuiet},
-		"other clients failed":   {estate.Status{ForeignFailedLogins: &two, AttemptsLeft: &two}, "2 failed from other clients", "2 left before lockout", toneWarning},
+		"timed hold":            {estate.Status{Held: true, HeldUntil: &later, RefusedLogins: 1}, holdLabel, "1 failed login", toneQuiet},
+		"a hold that is over":   {estate.Status{Held: true, HeldUntil: &past, RefusedLogins: 1}, "1 failed login", "", toneWarning},
+		"an end without a hold": {estate.Status{HeldUntil: &later}, "", "", toneQuiet},
+		"other clients failed": {estate.Status{ForeignFailedLogins: &two, AttemptsLeft: &two},
+			"2 failed from other clients", "2 left before lockout", toneWarning},
 		"hold over, no failures": {estate.Status{Held: true, HeldUntil: &past}, "", "", toneQuiet},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -23,8 +23,8 @@ type integrationList struct {
 	Sort                          string
 	Refresh                       bool
 	Filtered                      bool
-	HasDropdownFilter             bool   // a drop-down list filters the page, so a phone shows the lists unfolded
-	UnfilteredLink                string // a link to the unfiltered list
+	HasDropdownFilter             bool // a drop-down filter is set, so the filter menus, collapsed on a phone, start expanded
+	UnfilteredLink                string
 	SortByUrgencyLink             string // a link that sorts by urgency; empty if the list is already sorted that way
 	FirstRowNumber, LastRowNumber string
 	MatchCount, UnfilteredCount   string

@@ -31,10 +31,10 @@ type messagePart struct {
 	Command string
 }
 
-// splitMessage splits a message into phrases, so that the page can format all times alike and make commands easy to copy. A time
-// inside a command stays as it is.
+// splitMessage splits a message into plain text, times and commands, so that the page can format all times alike and make commands easy to
+// copy. A time inside a command stays as it is.
 func splitMessage(message string) []messagePart {
-	var phrases []messagePart
+	var parts []messagePart
 	from := 0
 	for _, place := range clock.StampOrCommand.FindAllStringIndex(message, -1) {
 		var p messagePart
@@ -45,9 +45,9 @@ func splitMessage(message string) []messagePart {
 		} else {
 			continue
 		}
-		phrases = append(phrases, messagePart{Text: message[from:place[0]]}, p)
+		parts = append(parts, messagePart{Text: message[from:place[0]]}, p)
 		from = place[1]
 	}
 
-	return append(phrases, messagePart{Text: message[from:]})
+	return append(parts, messagePart{Text: message[from:]})
 }

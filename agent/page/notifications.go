@@ -10,8 +10,8 @@ import (
 // notifications is the template data for the daemon's own notifications.
 type notifications struct {
 	Failing         []receiverLine
-	PartlyDelivered []receiverLine // their last message missed some recipients, or their test is deferred
-	Unmatched       []receiverLine // their match, or a part of it, selects nothing
+	PartlyDelivered []receiverLine // receivers whose last message missed some recipients, or whose mail server deferred a probe
+	Unmatched       []receiverLine // receivers whose match setting, or a part of it, selects nothing
 	StateSaveFault  string
 	NoReceiver      bool
 }
@@ -60,7 +60,8 @@ func (n notifications) headline() string {
 	return ""
 }
 
-// receiversOf returns the names of the receivers that are told of an integration's problems, each with what limits that.
+// receiversOf returns the names of the receivers that are told of an integration's problems. A name is followed by a note if the receiver
+// is failing, or gets only critical problems.
 func receiversOf(n *estate.NotifierStatus, s estate.Status) (names []string) {
 	if n == nil {
 		return nil

@@ -14,7 +14,7 @@ import (
 
 // Source provides the state of all mounts.
 type Source interface {
-	// Snapshot returns the current state. It is called once per page.
+	// Snapshot returns the current state. It is called for every page that is served.
 	Snapshot() estate.Snapshot
 }
 
@@ -35,7 +35,8 @@ type pages struct {
 	templates *template.Template
 	assets    assets
 
-	// indexSemaphore admits one request at a time to indexOf, which makes several copies of each status with a problem.
+	// indexSemaphore admits one request at a time to indexOf. That limits memory use, because indexOf makes several copies of each status
+	// with a problem.
 	indexSemaphore chan struct{}
 }
 
@@ -83,7 +84,8 @@ func (p *pages) index(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// buildIndex waits for its turn, and returns the view of the index page. It reports false if the client has left before that.
+// buildIndex waits until no other request is building the index page, and returns the page's view. It reports false if the request is
+// cancelled during the wait.
 func (p *pages) buildIndex(r *http.Request) (indexView, bool) {
 	select {
 	case p.indexSemaphore <- struct{}{}:

@@ -62,7 +62,8 @@ func TestSearchKeepsTheAdviceForThePod(t *testing.T) {
 func TestRowsOmitWarningThatRotationIsOff(t *testing.T) {
 	s := account.Snapshot{}
 	s.Integration.NoAutoRotate, s.Integration.Rotation.Method = true, account.MethodDirectory
-	f := fixtureOf(pagetest.Mount(t, "m", nil, locked("gl").With(fields{"auto_rotate": false, "warnings": []string{wording.ScheduleWarning(s, now), "Another."}})))
+	f := fixtureOf(pagetest.Mount(t, "m", nil,
+		locked("gl").With(fields{"auto_rotate": false, "warnings": []string{wording.ScheduleWarning(s, now), "Another."}})))
 	row := byClass(f.page(t, "/"), "trouble")[0]
 	wantText(t, row, "1 warning", "Another.")
 	wantAbsent(t, row, "no schedule rotates")

@@ -68,8 +68,8 @@ type query struct {
 	Mount      string
 	Step       string // an estate.MigrationStep or stepUnfinished; if set, the list shows migration steps
 	Sort       column
-	Descending bool // descending order
-	Page       int  // starts at 1
+	Descending bool
+	Page       int // starts at 1
 	Size       int
 	Refresh    bool
 }
@@ -124,7 +124,8 @@ func firstRunes(text string, n int) string {
 // listLink returns the URL of q's list of integrations, relative to the index.
 func (q query) listLink() string { return q.topOfPageLink() + "#integrations" }
 
-// topOfPageLink is like link, but leads to the top of the page, where the filters and the problems are.
+// topOfPageLink returns the URL of the index page for q, relative to the index. Unlike listLink, it leads to the top of the page, where the
+// filters and the problems are.
 func (q query) topOfPageLink() string {
 	values := url.Values{}
 	set := func(key, value string) {

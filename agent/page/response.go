@@ -11,7 +11,7 @@ import (
 	"github.com/klauspost/compress/gzhttp"
 )
 
-// contentSecurityPolicy is the Content-Security-Policy. It allows only styles, images and form targets of the same origin.
+// contentSecurityPolicy allows only styles, images and form targets of the same origin.
 const contentSecurityPolicy = "default-src 'none'; style-src 'self'; img-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
 
 func setSecurityHeaders(h http.Header) {

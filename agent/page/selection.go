@@ -235,7 +235,8 @@ func (q query) compareTimes(a, z *time.Time) int {
 	return q.negateIfDescending(a.Compare(*z))
 }
 
-// urgency compares rows by estate.CompareUrgency, and then by expiry.
+// urgency compares rows so that the worst severity comes first. Within a severity, integrations that are disabled in Vault come last, and
+// the earliest expiry breaks ties.
 func urgency(a, z statusRow) int {
 	return cmp.Or(estate.CompareUrgency(a.Status, z.Status), estate.CompareTimes(a.Expiry, z.Expiry))
 }

@@ -13,7 +13,7 @@ type signerLine struct {
 	diagnosis
 	Badge                          badge
 	Name, Mount, Host              string
-	LastSuccess, CertificateExpiry moment // Ends is the certificate's expiry
+	LastSuccess, CertificateExpiry moment
 	CertificateExpiryTone          tone
 	IntegrationCount               int // the number of integrations that use the signer
 	StaleDataText                  string

@@ -11,14 +11,14 @@ import (
 // migrationAdvice is the view of an integration's next migration step.
 type migrationAdvice struct {
 	instruction
-	ClientSecretAlternative *instruction // the other way, for an integration that has neither a signer nor a client secret
+	ClientSecretAlternative *instruction // how to use a client secret instead of a signer; set only if the integration has neither
 	Step                    estate.MigrationStep
 	Tone                    tone
 	Access                  string
 	StepLabel               string
 	Readers                 []reader // recent readers of the password, the latest first
 	OmittedReaderCount      int      // the number of readers that are not listed
-	LastPasswordRead        moment   // when the password was last read
+	LastPasswordRead        moment
 }
 
 type reader struct {
@@ -51,7 +51,8 @@ func migrationAdviceOf(r statusRow, now time.Time, readers int) migrationAdvice 
 	return n
 }
 
-// aboutToken reports whether the advice is the engine's diagnosis of the token.
+// aboutToken reports whether the token fails or is not verified yet. At these steps, the advice repeats the engine's message about the
+// token.
 func (a migrationAdvice) aboutToken() bool {
 	return a.Step == estate.StepToken || a.Step == estate.StepVerify
 }

@@ -64,7 +64,7 @@ func instructionFor(r statusRow, step estate.MigrationStep) instruction {
 	return instruct("The engine of this mount is too old to support tokens.", command{}, guide{"docs/upgrade.md", "Upgrade the engine"})
 }
 
-// signerInstruction returns how an integration without a signer gets one.
+// signerInstruction returns the instruction for giving a signer to an integration that has none.
 func signerInstruction(r statusRow) instruction {
 	const needs = "It needs a signer, or a client secret if a connector cannot read Vault. "
 	users := "its user"
@@ -92,7 +92,8 @@ func signerInstruction(r statusRow) instruction {
 
 	text += ". A proxy then changes to tokens at once, which stops logins to Analytics and BI Publisher through it. If no application needs those, "
 	assignment := tokenGuide("3. Switch one integration")
-	if signer.Name == "null" { // "vault patch signer=null" would clear the field
+	// No command is offered for a signer named null, because "vault patch signer=null" would clear the field instead of setting it.
+	if signer.Name == "null" {
 		return instruct(text+"assign it with vault write.", command{}, assignment)
 	}
 	return instruct(text+"assign the signer:", command{Line: r.vault().Patch("integrations/"+r.Name, "signer="+shell.Quote(signer.Name))}, assignment)
@@ -104,7 +105,7 @@ func secretInstruction(r statusRow) instruction {
 	if r.Standby != nil {
 		fields = append(fields, "standby_username=null")
 	}
-	if r.Directory != "" { // it would have to allow the client's user
+	if r.Directory != "" { // detach the directory, which would otherwise have to allow the OAuth client's user
 		fields = append(fields, "directory=null")
 	}
 	fields = append(fields, `client_id="$ID"`, "client_secret=@secret.txt", `token_url="$DOMAIN"`, `scope="$SCOPE"`, "dry_run=true")
@@ -120,7 +121,7 @@ func secretInstruction(r statusRow) instruction {
 // passwordRemovalAdvice returns the advice for a password that is no longer read.
 func passwordRemovalAdvice(r statusRow) string {
 	needer := "a quarterly or yearly job needs it"
-	if r.NeedsPassword() { // no token was read either
+	if r.NeedsPassword() { // applications read no tokens either, so they may use a copy of the password
 		needer = "an application keeps a copy, or a quarterly or yearly job needs it"
 	}
 

@@ -70,7 +70,7 @@ type keywordTally struct{ Count, Text, Link string }
 
 // keywordTalliesOf counts the integrations whose scheduled rotation is off, and the integrations whose roles changed.
 func keywordTalliesOf(all []statusRow, q query) []keywordTally {
-	var notes []keywordTally
+	var tallies []keywordTally
 	for _, kind := range []struct{ keyword, text string }{{keywordRotationOff, "not rotating yet"}, {keywordRoles, "with changed roles"}} {
 		n := 0
 		for _, r := range all {
@@ -79,9 +79,10 @@ func keywordTalliesOf(all []statusRow, q query) []keywordTally {
 			}
 		}
 		if n > 0 {
-			notes = append(notes, keywordTally{formatInt(n), kind.text, query{SearchText: kind.keyword, Size: q.Size, Refresh: q.Refresh}.topOfPageLink()})
+			tallies = append(tallies, keywordTally{formatInt(n), kind.text,
+				query{SearchText: kind.keyword, Size: q.Size, Refresh: q.Refresh}.topOfPageLink()})
 		}
 	}
 
-	return notes
+	return tallies
 }

@@ -12,7 +12,7 @@ import (
 type moment struct {
 	Known    bool
 	Machine  string // RFC 3339, for <time datetime>
-	Text     string // in UTC, for people
+	Text     string // the date and time in UTC, in a human-readable format
 	Short    string // an abbreviated form, shown next to Relative
 	Relative string
 	Span     string // the distance from now, without its direction
@@ -135,7 +135,7 @@ func expiryOf(r statusRow, now time.Time) expiry {
 	return e
 }
 
-// secretExpiryOf is like expiryOf, for the date at which a client secret reaches the policy's client_secret_max_age.
+// secretExpiryOf returns the template data for the date at which a client secret reaches the policy's client_secret_max_age.
 func secretExpiryOf(r statusRow, now time.Time) expiry {
 	e := expiry{At: momentOf(r.SecretExpiry, now), Label: "client secret", Tone: toneQuiet}
 	if e.At.Known {

@@ -54,7 +54,9 @@ type readerLine struct {
 // readerID identifies a Vault client that reads passwords. It includes the entity ID, because display names need not be unique.
 type readerID struct {
 	name, entity string
-	step         string // the filter that finds the integrations: stepUnfinished, or estate.StepDone if their passwords have been removed
+	// step is the value of the step filter that lists the integrations whose passwords the client has read: stepUnfinished, or
+	// estate.StepDone if those passwords have been removed.
+	step string
 }
 
 const (
@@ -79,7 +81,9 @@ func migrationOf(next deadline, all []statusRow, q query, now time.Time) *migrat
 		total++
 		step := stepOf(r, now)
 		counts[step]++
-		onlyPasswordNeedsRepair := step == stepRepair && affectsOnlyPassword(r.Reason) // stepRepair replaces a step at which the token has worked
+		// An integration reaches stepRepair only after its token has worked, so the token still counts as working if the problem
+		// affects only the password.
+		onlyPasswordNeedsRepair := step == stepRepair && affectsOnlyPassword(r.Reason)
 		if impliesWorkingToken(step) || onlyPasswordNeedsRepair {
 			withToken++
 		}
@@ -127,7 +131,7 @@ func migrationOf(next deadline, all []statusRow, q query, now time.Time) *migrat
 
 // progressSegmentsOf divides the progress bar into three groups of integrations: fully migrated, with both password and token, and the rest.
 func progressSegmentsOf(all, done, both int) []progressSegment {
-	var parts []progressSegment
+	var segments []progressSegment
 	x := 0.0
 	for _, each := range []struct {
 		tone string
@@ -135,12 +139,12 @@ func progressSegmentsOf(all, done, both int) []progressSegment {
 	}{{"ok", done}, {"both", both}, {"rest", all - done - both}} {
 		if each.n > 0 {
 			width := 100 * float64(each.n) / float64(all)
-			parts = append(parts, progressSegment{Tone: each.tone, X: x, Width: width})
+			segments = append(segments, progressSegment{Tone: each.tone, X: x, Width: width})
 			x += width
 		}
 	}
 
-	return parts
+	return segments
 }
 
 // stepLines returns a line for each step of the move to tokens that has integrations.
