@@ -52,7 +52,7 @@ func serveReport(w http.ResponseWriter, snapshot estate.Snapshot, log hclog.Logg
 	before, after, err := encodeReportEnvelope(snapshot)
 	if err != nil {
 		log.Error("failed to serve the status report", "error", err)
-		http.Error(w, "The failed to serve the status report: see the agent's log.", http.StatusInternalServerError)
+		http.Error(w, "The report cannot be shown: see the agent's log.", http.StatusInternalServerError)
 		return
 	}
 
