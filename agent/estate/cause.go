@@ -11,21 +11,24 @@ import (
 // out, so one cause shows in one integration after another.
 
 const (
-	// CauseWindow is the time within which two problems with the same reason have one cause. It is the default period of checks.
+	// CauseWindow is the time within which two problems with the same reason must begin to count as having one cause. It is the default
+	// period of checks.
 	CauseWindow = time.Hour
 
-	// MinProblemsPerCause is the fewest problems of a state that MayShareCause which have one cause. Two may be a coincidence.
+	// MinProblemsPerCause is the smallest number of similar problems that count as having one cause, because two may be a coincidence. It
+	// applies to the problems for which MayShareCause is true.
 	MinProblemsPerCause = 3
 
 	// MaxUngroupedProblems is the most problems with separate causes that are reported one by one. More are reported as one.
 	MaxUngroupedProblems = 10
 )
 
-// MayShareCause reports whether a fault of the pod can give one integration after another this problem, although the pod may be reachable.
-// The same holds for client secrets that were generated together, and grow old together.
+// MayShareCause reports whether one cause can give several integrations of a pod this state and reason, one after another, even if the pod
+// is reachable. The cause is a fault of the pod, or that client secrets were generated together and so grow old together.
 func MayShareCause(state account.State, reason account.Reason) bool {
-	gatheringState := state == account.StateRejected || state == account.StateLimited
-	return gatheringState || reason == account.ReasonLoginUnanswered || reason == account.ReasonRotationStopped || reason == account.ReasonClientSecretOld
+	rejectedOrLimited := state == account.StateRejected || state == account.StateLimited
+	return rejectedOrLimited ||
+		reason == account.ReasonLoginUnanswered || reason == account.ReasonRotationStopped || reason == account.ReasonClientSecretOld
 }
 
 // A Symptom holds the facts about an integration's problem that decide its cause and the advice for its pod.
@@ -33,18 +36,22 @@ type Symptom struct {
 	ProblemKey
 	Name     string
 	Username string
-	// Began is when the integration got its state, because the engine reports no time for a reason. It is zero for the state ok, which is
-	// older than its problem. A caller that has seen the reason appear sets that time.
+	// Began is when the problem began. The engine reports no time for a reason, so Began is when the integration entered its state. It is
+	// zero in the state ok, which the integration entered before the problem arose. A caller that has seen the reason appear sets Began to
+	// that time.
 	Began time.Time
-	// LastAcceptedAt is when Oracle last accepted the password or token that it rejects or does not answer. It is zero for other problems.
+	// LastAcceptedAt is when Oracle last accepted the failing password or token. It is zero unless the problem is a rejected or unanswered
+	// login.
 	LastAcceptedAt time.Time
-	// RefusedAfterRelease means that Oracle has rejected the login after a release too.
+	// RefusedAfterRelease means that Oracle rejects the login, and also did so after a release or an unlock.
 	RefusedAfterRelease bool
-	// PasswordRefusedAt is when Oracle last rejected the password. It is zero while a retry is ahead, and for other problems.
+	// PasswordRefusedAt is when Oracle last rejected the password. It is zero while the engine is waiting to retry after an unlock, and if
+	// the problem is not a rejected password.
 	PasswordRefusedAt time.Time
 	// NewPasswordRefused means that the engine has given up a rotation, because Oracle has rejected its new password.
 	NewPasswordRefused bool
-	// HasOneAttemptLeft means that a directory shows one attempt left, so the advice is to reset that count and to wait for the engine's login.
+	// HasOneAttemptLeft means that, according to a directory, one more failed login locks the user. The advice is then to reset Oracle's
+	// count of failed logins, and to wait for the engine to log in.
 	HasOneAttemptLeft bool
 	// PasswordLoginsMaybeEnded means that the end of password logins may explain the rejection.
 	PasswordLoginsMaybeEnded bool
@@ -54,7 +61,7 @@ type Symptom struct {
 	TokenKind account.LoginKind
 }
 
-// A ProblemKey holds what similar problems have in common.
+// A ProblemKey holds the fields by which problems are grouped. Problems with equal keys are similar, and may have one cause.
 type ProblemKey struct {
 	Mount           string
 	ServerURL       string
@@ -97,16 +104,18 @@ func (s Status) Symptom() Symptom {
 	return symptom
 }
 
-// refusedWithNoRetry reports whether Oracle has rejected the password at the last check, and the engine has no retry ahead. The person who
-// has disabled an integration sees the result of each login.
+// refusedWithNoRetry reports whether Oracle rejected the password at the last check, and the engine is not waiting to retry after an
+// unlock. It is false for a disabled integration, because the person who disabled it sees the result of each login and needs no
+// notification.
 func (s Status) refusedWithNoRetry() bool {
 	waitsForPerson := s.Held && s.HeldUntil == nil
 	retryAhead := s.Reason == account.ReasonUnlockedWaiting && !waitsForPerson
 	return s.PasswordRefused && s.InconclusiveCheckCount == 0 && !retryAhead && !s.Disabled
 }
 
-// SharesEarlierCause reports whether s has the cause of a similar problem that began at the given time. With rare checks, a rejection may be just
-// as old, if its user has not logged in since.
+// SharesEarlierCause reports whether s has the same cause as a similar problem that began at the time previous. It does if s began within
+// CauseWindow of that time, or if Oracle has accepted no login of its user since. In the second case, the fault may be just as old, and was
+// noticed late because checks are rare.
 func (s Symptom) SharesEarlierCause(previous time.Time) bool {
 	return s.Began.Sub(previous) < CauseWindow || (!s.LastAcceptedAt.IsZero() && s.LastAcceptedAt.Before(previous))
 }
@@ -114,13 +123,13 @@ func (s Symptom) SharesEarlierCause(previous time.Time) bool {
 // A Cause lists at least MinProblemsPerCause problems that one fault of their pod explains, the earliest first.
 type Cause []Symptom
 
-// Causes holds the cause of each integration that shares one with others, by mount and name.
+// Causes maps the mount and name of an integration to the Cause that it shares with other integrations. It omits those that share none.
 type Causes map[[2]string]Cause
 
 // Of returns the cause of an integration, or nil.
 func (c Causes) Of(mount, name string) Cause { return c[[2]string{mount, name}] }
 
-// CausesIn returns the causes among the integrations.
+// CausesIn finds the integrations whose problems have a common cause, and returns the Cause of each.
 func CausesIn(statuses []Status) Causes {
 	var symptoms []Symptom
 	for _, s := range statuses {
@@ -131,19 +140,20 @@ func CausesIn(statuses []Status) Causes {
 	return GroupByCause(symptoms)
 }
 
-// GroupByCause returns the causes among problems for which MayShareCause is true. Each is a series of one kind, in which a problem follows the last.
+// GroupByCause finds the common causes of symptoms, for which MayShareCause must be true. A cause is a series of similar problems, ordered
+// by Began, in which SharesEarlierCause links each problem to the one before it.
 func GroupByCause(symptoms []Symptom) Causes {
 	symptoms = slices.Clone(symptoms)
 	slices.SortStableFunc(symptoms, func(a, z Symptom) int { return a.Began.Compare(z.Began) })
 
 	series := map[ProblemKey][]Cause{}
-	for n, kind := range mergedProblemKeys(symptoms) {
+	for n, key := range mergedProblemKeys(symptoms) {
 		s := symptoms[n]
-		all := series[kind]
+		all := series[key]
 		if last := len(all) - 1; last >= 0 && s.SharesEarlierCause(all[last][len(all[last])-1].Began) {
 			all[last] = append(all[last], s)
 		} else {
-			series[kind] = append(all, Cause{s})
+			series[key] = append(all, Cause{s})
 		}
 	}
 
@@ -158,9 +168,10 @@ func GroupByCause(symptoms []Symptom) Causes {
 	return causes
 }
 
-// mergedProblemKeys returns the kind of each problem. A rejected release changes the reason of one user after another, but not their cause, so the
-// pod's refusals then have one kind.
-func mergedProblemKeys(symptoms []Symptom) (kinds []ProblemKey) {
+// mergedProblemKeys returns the key by which each symptom is grouped. If Oracle still rejects a pod's users after a release, their reasons
+// change one after another, although the cause stays the same. To keep those users in one group, their keys all get the reason
+// ReasonLoginRefused.
+func mergedProblemKeys(symptoms []Symptom) (keys []ProblemKey) {
 	waits := func(s Symptom) bool { return s.RefusedAfterRelease && s.Reason == account.ReasonUnlockedWaiting }
 	released := map[string]bool{}
 	for _, s := range symptoms {
@@ -171,7 +182,7 @@ func mergedProblemKeys(symptoms []Symptom) (kinds []ProblemKey) {
 		if waits(s) || (s.Reason == account.ReasonWrongPassword && released[s.ServerURL]) {
 			s.Reason = account.ReasonLoginRefused
 		}
-		kinds = append(kinds, s.ProblemKey)
+		keys = append(keys, s.ProblemKey)
 	}
-	return kinds
+	return keys
 }

@@ -14,8 +14,10 @@ const DeadlineWarningPeriod = 60 * account.Day
 
 // A Deadline is a date on which Oracle may end password logins.
 type Deadline struct {
-	End                time.Time
-	NeedsPasswordCount int // the number of integrations that have this deadline and still need a password, as in the notification
+	End time.Time
+	// NeedsPasswordCount is the number of integrations with this deadline that still need a password. The notification about the deadline
+	// counts the same way.
+	NeedsPasswordCount int
 }
 
 // Deadlines returns a deadline for each date that the mounts have, the earliest first.

@@ -26,7 +26,7 @@ type Directory struct {
 	LastSuccess   *time.Time             `json:"last_success_time"`
 	Failures      *account.FailureSeries `json:"failures,omitempty"` // set while it is unreachable; nil with older engines
 	HeldSince     *time.Time             `json:"held_since"`
-	Expiry        *time.Time             `json:"password_expiry_time"` // of a fusion directory's own password
+	Expiry        *time.Time             `json:"password_expiry_time"` // when a fusion directory's own password expires
 	PasswordSet   *time.Time             `json:"password_set_time"`
 	NextRotation  *time.Time             `json:"next_rotation_time"`
 
@@ -39,7 +39,8 @@ const (
 	DirectoryUnresolved = account.DirectoryState(account.StateUnresolved)
 	// DirectoryRotationFailed means that a rotation failed. The old secret works until it expires.
 	DirectoryRotationFailed account.DirectoryState = "rotation_failed"
-	// DirectoryExpiring means that the directory works, but its own password expires soon or is past its date, and no rotation precedes that.
+	// DirectoryExpiring means that the directory works, but its own password expires soon or is past its expiry date, and no rotation is
+	// scheduled before that date.
 	DirectoryExpiring = account.DirectoryState(account.StateExpiring)
 )
 
@@ -69,8 +70,9 @@ func (d Directory) DisplayState() account.DirectoryState {
 	return d.State
 }
 
-// warnsOfExpiry reports whether the engine may warn of the expiry of the directory's own password, as it does within the policy's
-// expiry_warning. Only then does a directory that works have an action. Other trouble hides whether that time has begun.
+// warnsOfExpiry reports whether the engine may be warning that the directory's own password expires, as it does within the policy's
+// expiry_warning. A working directory has an Action only during that period. In any other state, the status does not show whether the
+// period has begun, so warnsOfExpiry assumes that it has.
 func (d Directory) warnsOfExpiry() bool {
 	return d.Expiry != nil && (d.Action != "" || d.State != account.DirectoryOK)
 }
@@ -99,7 +101,8 @@ func (d Directory) Severity() account.Severity {
 	return account.SeverityWarning
 }
 
-// Advice returns the message and the action for DisplayState. They are the engine's, except after a failed rotation, which d.Message omits.
+// Advice returns the message and the action for DisplayState. They are d.Message and d.Action, except after a failed rotation. The engine's
+// message does not mention that failure, so Advice composes its own.
 func (d Directory) Advice() (message, action string) {
 	if d.DisplayState() != DirectoryRotationFailed {
 		return d.Message, d.Action

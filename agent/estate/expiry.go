@@ -34,14 +34,15 @@ type PasswordFault int
 // The results of Status.FaultBeforeExpiry.
 const (
 	NoPasswordFault    PasswordFault = iota
-	PasswordExpired                  // Oracle expired it early
-	PasswordMustChange               // Oracle requires a new one
-	PasswordUnusable                 // it was replaced, its user is gone, or password logins have ended
+	PasswordExpired                  // Oracle expired the password early
+	PasswordMustChange               // Oracle requires a new password
+	PasswordUnusable                 // the password was replaced, its user is gone, or password logins have ended
 	PasswordUnknown                  // it is not known which password is current
 )
 
-// FaultBeforeExpiry returns why Expiry does not apply. Expiry follows from the password's age alone, so it knows nothing of a password that was
-// expired, replaced or turned off early. A date in the past always applies.
+// FaultBeforeExpiry returns why the password is out of use before Expiry, or NoPasswordFault. Expiry is computed from the password's age
+// alone, so it does not show that a password was expired, replaced or turned off early. Once Expiry has passed, the result is always
+// NoPasswordFault.
 func (s Status) FaultBeforeExpiry(now time.Time) PasswordFault {
 	if s.Access == account.AccessToken || s.PastExpiry(now) {
 		return NoPasswordFault
@@ -58,7 +59,7 @@ func (s Status) FaultBeforeExpiry(now time.Time) PasswordFault {
 		return PasswordUnusable
 	case account.ReasonUnresolved, account.ReasonUnsettled:
 		return PasswordUnknown
-	case account.ReasonLocked, account.ReasonInactive: // these hide an expiry that the directory shows too
+	case account.ReasonLocked, account.ReasonInactive: // the engine reports these even if the password has also expired
 		if s.DirectoryView.Expired {
 			return PasswordExpired
 		}

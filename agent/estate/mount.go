@@ -10,7 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// Mount is the last known state of one mount of the engine. Its methods never modify the receiver.
+// Mount is the last known state of one mount of the engine. Its methods never modify the Mount on which they are called.
 type Mount struct {
 	Path                  string // below Namespace; no trailing slash
 	Namespace             string // the agent's own Vault namespace, which the commands in the statuses need; empty for the root
@@ -54,7 +54,7 @@ func (m Mount) WithReport(pages ...ReportPage) Mount {
 	m.Namespace = last.Namespace
 	m.Generated = last.Generated
 
-	// With the oldest revision, the next report includes what changed while the pages were read.
+	// Keep the first page's revision, so that the next report includes what changed while the pages were read.
 	m.Revision = first.Revision
 	m.Up = true
 	m.ReadFault = ""

@@ -96,7 +96,8 @@ func TestLastPageSetsMountWideFields(t *testing.T) {
 	got := estate.Mount{Path: "m", ReadFault: "sealed", Directories: []estate.Directory{{Name: "old"}}}.WithReport(first, last)
 	want := estate.Mount{
 		Path: "m", Statuses: statuses("a"), Directories: last.Directories, Counts: last.Counts, Sweep: last.Sweep,
-		Revision: "p-1", Version: "v2", Generated: last.Generated, Up: true, Signers: last.Signers, Access: last.Access, PasswordLoginDeadline: last.PasswordLoginDeadline,
+		Revision: "p-1", Version: "v2", Generated: last.Generated, Up: true,
+		Signers: last.Signers, Access: last.Access, PasswordLoginDeadline: last.PasswordLoginDeadline,
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)

@@ -20,12 +20,14 @@ type Receiver struct {
 	Name         string    `json:"name"`
 	Waiting      int       `json:"waiting"`                // messages that it has not accepted yet
 	FailingSince time.Time `json:"failing_since,omitzero"` // zero unless it is failing
-	Fault        string    `json:"fault,omitempty"`        // the last error; also set if some recipients were missed, or a probe is deferred
-	Untested     bool      `json:"-"`                      // it has passed no probe since the start
+	// Fault is the last error. Even if the receiver is not failing, it is set if a message missed some recipients, or if a mail server has
+	// temporarily refused a probe, which is a test of the connection.
+	Fault    string `json:"fault,omitempty"`
+	Untested bool   `json:"-"` // the receiver can be probed, but has passed no probe since the agent started
 
 	MinSeverity       account.Severity `json:"-"`
 	Scope             ReceiverScope    `json:"-"` // nil includes every integration
-	EmptyMatchWarning string           `json:"-"` // says which part of its match selects nothing, or is empty
+	EmptyMatchWarning string           `json:"-"` // says which part of the receiver's match setting selects no integration, or is empty
 }
 
 // ReceiverScope is the set of integrations that a receiver's match selects.

@@ -8,14 +8,15 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
-// PodAdvice returns the advice for rejected integrations that are reported as one, and reports whether it replaces their own, which would
-// have people change passwords that may be right. It does if they are several, or if the first shares its cause with others. Two members
-// are enough, because the last two of a pod's refusals may only be waiting for the release.
+// PodAdvice returns the advice for a pod that rejects members, which are integrations that are reported as one. It also reports whether
+// that advice replaces the members' own, which would have people change passwords that may be right. That requires several members, or a
+// first member that shares its cause with other integrations. Two members are enough, although a Cause needs more, because they may be the
+// last of a larger group and only be waiting for their release.
 func (c Causes) PodAdvice(reason account.Reason, members []Symptom) (wording.Advice, bool) {
 	first := members[0]
 	cause := c.Of(first.Mount, first.Name)
 	if cause != nil {
-		first.ServerURL = cause[0].ServerURL // the answer to a check may have none
+		first.ServerURL = cause[0].ServerURL // the status in the response to a check may have no URL
 	} else if len(members) == 1 {
 		return wording.Advice{}, false
 	}
@@ -39,13 +40,15 @@ func (c Causes) PodAdvice(reason account.Reason, members []Symptom) (wording.Adv
 	return advice, isRefusal
 }
 
-// AnyRefusedAfterRelease reports whether Oracle has rejected a release of one of the members, or of an integration with the first one's cause.
+// AnyRefusedAfterRelease reports whether Oracle has rejected a login after a release, either of a member or of an integration that shares
+// the first member's cause.
 func (c Causes) AnyRefusedAfterRelease(members []Symptom) bool {
 	refused := func(s Symptom) bool { return s.RefusedAfterRelease }
 	return slices.ContainsFunc(members, refused) || slices.ContainsFunc(c.Of(members[0].Mount, members[0].Name), refused)
 }
 
-// oracleMessageText returns a space and what Oracle has said about the first member for which it has said anything, or "".
+// oracleMessageText returns a sentence to append to the advice, with a leading space. It quotes the first OracleMessage among the members,
+// and adds a warning if another member's differs. The result is "" if no member has a message.
 func oracleMessageText(members []Symptom) (text string) {
 	var quoted Symptom
 	for _, s := range members {
@@ -61,10 +64,11 @@ func oracleMessageText(members []Symptom) (text string) {
 	return text
 }
 
-// seeStatusAdvice ends the advice whose command shows the first integration.
+// seeStatusAdvice is the last sentence of advice whose command shows the status of only the first of several integrations.
 const seeStatusAdvice = " For each of them, status NAME shows the next step."
 
-// stopApplicationsAdvice is the first step after a pod's rejections, because those applications lock their users.
+// stopApplicationsAdvice is the first step when a pod rejects several users, because applications that keep failing to log in lock their
+// users.
 const stopApplicationsAdvice = " Stop all applications whose logins fail."
 
 // releaseCommand returns the command that tests each user of a pod once. It leaves out paused integrations.
@@ -72,8 +76,8 @@ func releaseCommand(s Symptom) string {
 	return shell.Mount(s.Mount).Write("release", "server_url="+shell.Pod(s.ServerURL))
 }
 
-// deadlineMessage returns the message for a pod that rejects several users near or after password_end_date. Its command releases the
-// pod, or else shows the first integration.
+// deadlineMessage returns the message for a pod that rejects several users near or after password_end_date. If releases is true, the
+// message goes with the command that releases the pod's users, and otherwise with the command that shows the first integration's status.
 func deadlineMessage(releases bool) string {
 	const opening = "Applications probably cannot log in. Oracle rejects several users of this pod. " + wording.DeadlineAdvice
 	if releases {
@@ -93,7 +97,8 @@ func unansweredLoginAdvice(first Symptom) wording.Advice {
 	}
 }
 
-// clientTokenRefusalAdvice returns the advice for a pod that rejects the tokens of several client secrets. Its command works after any number of refusals.
+// clientTokenRefusalAdvice returns the advice for a pod that rejects the tokens of several client secrets. Its command is a release even if
+// an earlier release has failed, because clients can be released after any number of refusals.
 func clientTokenRefusalAdvice(first Symptom, released bool) wording.Advice {
 	cause := "This pod rejects the tokens of several clients, which points to an outage, missing users after a refresh, or the end of this grant."
 	if released {

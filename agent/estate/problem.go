@@ -16,13 +16,14 @@ type Problem []Status
 // affect several integrations come first. Remaining ties, and the statuses within each problem, follow ByUrgency.
 func GroupProblems(statuses []Status) []Problem { return group(statuses, nil) }
 
-// GroupProblemsByCause is like GroupProblems, but the integrations of a problem that have one cause become a problem of their own.
+// GroupProblemsByCause groups and sorts the statuses as GroupProblems does, but also splits each problem by cause: the integrations that
+// share a Cause form a problem of their own.
 func GroupProblemsByCause(statuses []Status) []Problem { return group(statuses, CausesIn(statuses)) }
 
 func group(statuses []Status, causes Causes) []Problem {
 	type problemKey struct {
 		kind  ProblemKey
-		cause string // the name of its first integration
+		cause string // the name of the first integration of the Cause, or "" without one
 	}
 
 	var problems []Problem
@@ -44,7 +45,7 @@ func group(statuses []Status, causes Causes) []Problem {
 		problems = append(problems, Problem{s})
 	}
 
-	// Only one or several counts, not how many, so that the larger problems keep their order of urgency.
+	// Compare only whether a problem affects one integration or several, so that those with several keep their order from ByUrgency.
 	slices.SortStableFunc(problems, func(a, z Problem) int {
 		severalFirst := min(len(z), 2) - min(len(a), 2)
 		return cmp.Or(CompareUrgency(&a[0], &z[0]), severalFirst)
@@ -52,7 +53,8 @@ func group(statuses []Status, causes Causes) []Problem {
 	return problems
 }
 
-// IsReportedAsOne reports whether the integrations of a problem from GroupProblemsByCause are reported as one, because they have one cause or are many.
+// IsReportedAsOne reports whether the integrations of a problem from GroupProblemsByCause are reported as one, because they have one cause
+// or are many.
 func (p Problem) IsReportedAsOne() bool {
 	first := p[0]
 	oneRepair := first.Unreachable() ||
@@ -61,8 +63,9 @@ func (p Problem) IsReportedAsOne() bool {
 	return oneRepair || len(p) > MaxUngroupedProblems || len(CausesIn(p)) > 0
 }
 
-// Advice returns the advice of the first integration, or that for the refusals of a pod. It reports whether that applies to all of them.
-// If p is from a selection, the causes of the whole mount may show a fault of the pod that p does not.
+// Advice returns the advice for the whole pod if PodAdvice applies, and otherwise the advice of the first integration. It also reports
+// whether the advice applies to every integration of p. The argument holds the causes of the whole mount, because p may come from a
+// selection of integrations that is too small to show a fault of the pod.
 func (p Problem) Advice(whole Causes) (advice wording.Advice, forAll bool) {
 	first := p[0]
 	shared := p.IsReportedAsOne()

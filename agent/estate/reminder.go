@@ -26,10 +26,11 @@ func (s Status) NeedsReminder(now time.Time) bool {
 	return !prevented && !s.UnusableBeforeExpiry(now)
 }
 
-// ExpiryUrgent is like Status.ExpiryUrgent, for the directory's own password.
+// ExpiryUrgent reports whether the directory's own password expires within UrgentDays.
 func (d Directory) ExpiryUrgent(now time.Time) bool { return endsWithin(d.Expiry, UrgentDays, now) }
 
-// NeedsReminder is like Status.NeedsReminder, for the directory's own password.
+// NeedsReminder reports whether people should hear of the expiry of the directory's own password. Until its last day, they need not if a
+// rotation will replace it.
 func (d Directory) NeedsReminder(now time.Time) bool {
 	return !d.RotatesInTime(now) || endsWithin(d.Expiry, 1, now)
 }
@@ -42,9 +43,9 @@ func (s Signer) CertificateUrgent(now time.Time) bool {
 // A Reminder is a password or a signer's certificate for whose expiry a critical reminder is due.
 type Reminder struct {
 	Mount   string
-	Name    string // of an integration, directories/NAME or signers/NAME
+	Name    string // an integration's name, directories/NAME or signers/NAME
 	Expires time.Time
-	Assumed bool // see Status.ExpiryAssumed
+	Assumed bool // Expires assumes that the password was new when it was stored
 }
 
 // CriticalReminders returns the critical reminders that are due for the mount.

@@ -36,7 +36,7 @@ type Sweep struct {
 
 // ReadReport parses the data of a response from a mount's report path.
 func ReadReport(mount string, data []byte) (ReportPage, error) {
-	// The rows are parsed one by one, because each keeps its JSON.
+	// Integrations, directories and signers are parsed one by one, because each keeps its original JSON in its field Raw.
 	var raw struct {
 		Generated    time.Time                  `json:"generated_time"`
 		Revision     string                     `json:"revision"`

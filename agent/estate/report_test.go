@@ -153,9 +153,10 @@ func TestReadReport(t *testing.T) {
 	got.Statuses, got.Directories, got.Signers = nil, nil, nil
 	rest := estate.ReportPage{
 		Generated: *at("2026-11-23T08:00:00Z"), Revision: "4FQZ7K2M-17", Full: true, Version: "v1.2.3", Deleted: []string{"gone"},
-		Counts: map[account.State]int{account.StateOK: 1, account.StateLocked: 1},
-		Sweep:  estate.Sweep{Started: at("2026-11-23T07:59:30Z"), LagSeconds: 120, Due: 2},
-		Access: map[account.AccessKind]int{account.AccessPassword: 1, account.AccessBoth: 1, account.AccessToken: 0}, PasswordLoginDeadline: at("2027-03-31T00:00:00Z"),
+		Counts:                map[account.State]int{account.StateOK: 1, account.StateLocked: 1},
+		Sweep:                 estate.Sweep{Started: at("2026-11-23T07:59:30Z"), LagSeconds: 120, Due: 2},
+		Access:                map[account.AccessKind]int{account.AccessPassword: 1, account.AccessBoth: 1, account.AccessToken: 0},
+		PasswordLoginDeadline: at("2027-03-31T00:00:00Z"),
 	}
 	if diff := cmp.Diff(rest, got); diff != "" {
 		t.Errorf("the rest (-want +got):\n%s", diff)

@@ -12,7 +12,7 @@ func (s Status) RotatesInTime(now time.Time) bool {
 	return account.RotatesInTime(orZero(s.NextRotation), orZero(s.Expiry), s.RotationError != "", now)
 }
 
-// RotatesInTime is like Status.RotatesInTime, for the directory's own password.
+// RotatesInTime reports whether a scheduled rotation is expected to replace the directory's own password before it expires.
 func (d Directory) RotatesInTime(now time.Time) bool {
 	return account.RotatesInTime(orZero(d.NextRotation), orZero(d.Expiry), d.RotationError != "", now)
 }

@@ -109,7 +109,7 @@ func indexBy(all []Status, field func(Status) string) index {
 	return x
 }
 
-// matching is a Finder that ignores case.
+// matching returns the positions of the statuses whose field matches pattern, ignoring case.
 func (x index) matching(pattern string) (found []int) {
 	quoted := regexp.QuoteMeta(strings.ToValidUTF8(strings.TrimSpace(pattern), "\uFFFD"))
 	re := regexp.MustCompile("(?i)^" + strings.NewReplacer(`\*`, ".*", `\?`, ".").Replace(quoted) + "$")
@@ -121,7 +121,8 @@ func (x index) matching(pattern string) (found []int) {
 	return found
 }
 
-// matchingPreferExact is like matching, for the name of an entry. A name that exists exactly matches no other spelling.
+// matchingPreferExact returns the positions of the statuses whose field equals pattern, including its case. If there are none, it returns
+// those that match pattern in any case. It is used for the names of entries.
 func (x index) matchingPreferExact(pattern string) []int {
 	if exact, exists := x[strings.TrimSpace(pattern)]; exists {
 		return exact
@@ -135,7 +136,8 @@ func SplitName(text string) (mount, name string) {
 	return strings.Trim(text[:max(slash, 0)], "/"), strings.TrimSpace(text[slash+1:])
 }
 
-// PodOf is like oracle.Host, for any spelling of a URL, a host name or a pattern.
+// PodOf returns the host and port of a URL, a host name or a pattern, in lower case and without the default port. Unlike oracle.Host, it
+// does not need a canonical URL.
 func PodOf(address string) string {
 	address = strings.ToLower(strings.TrimSpace(address))
 	if _, rest, found := strings.Cut(address, "://"); found {

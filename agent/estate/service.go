@@ -15,7 +15,7 @@ const (
 	KindSigner    ServiceKind = "signer"
 )
 
-// ServiceStatus is the verdict on a directory or a signer.
+// ServiceStatus holds the state, severity and advice of a service, which is a directory or a signer.
 type ServiceStatus struct {
 	Mount    string           `json:"mount"`
 	Kind     ServiceKind      `json:"kind"`

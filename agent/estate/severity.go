@@ -42,7 +42,8 @@ func Worst(statuses []Status, services ...ServiceStatus) account.Severity {
 	return Severities()[worst]
 }
 
-// NeedsAttention reports whether a directory or signer with this severity needs attention. One that has not been used yet is unknown, and needs none.
+// NeedsAttention reports whether severity is warning or critical. A directory or signer that has not been used yet has the severity
+// unknown, and so needs no attention.
 func NeedsAttention(severity account.Severity) bool {
 	return CompareSeverities(severity, account.SeverityWarning) >= 0
 }

@@ -8,10 +8,11 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// This file finds the faults that are not announced yet, because they may be short; see account.LastingFaultThreshold.
+// This file finds the faults that the agent does not announce yet, because they may be transient. A fault is known to last once two of its
+// failures are account.LastingFaultThreshold apart.
 
-// mayBeTransient reports whether there is a fault that is not known to last. A first failure in the future comes from a clock that was
-// ahead, and must not hide the fault until that time.
+// mayBeTransient reports whether f is a fault that is not yet known to last. It is false if the first failure lies CauseWindow or more in
+// the future. Such a time comes from a clock that was ahead, and would otherwise keep the fault unannounced until then.
 func mayBeTransient(f *account.FailureSeries, now time.Time) bool {
 	return f != nil && !f.IsLasting() && f.First.Before(now.Add(CauseWindow))
 }
@@ -24,29 +25,29 @@ func (s Signer) BrieflyUnreachable(now time.Time) bool {
 	return s.DisplayState(now) == account.SignerUnreachable && mayBeTransient(s.Failures, now)
 }
 
-// TransientFaultIntegrations returns the names of the integrations whose problem is a module's error that is not known to last, either from
-// their own checks or from those of their pod.
+// TransientFaultIntegrations returns the names of the integrations whose problem is a module's error that may be transient: neither their
+// own checks nor those of other integrations of their pod show that it lasts.
 func (m Mount) TransientFaultIntegrations(now time.Time) map[string]bool {
-	isShort := func(s Status) bool { return mayBeTransient(s.moduleFault(), now) }
-	if !slices.ContainsFunc(m.Statuses, isShort) {
+	isTransient := func(s Status) bool { return mayBeTransient(s.moduleFault(), now) }
+	if !slices.ContainsFunc(m.Statuses, isTransient) {
 		return nil
 	}
 
 	faults := m.moduleFaults(now)
-	short := map[string]bool{}
+	transient := map[string]bool{}
 	for _, s := range m.Statuses {
-		short[s.Name] = isShort(s)
+		transient[s.Name] = isTransient(s)
 		for code, module := range s.Modules {
 			if !module.Accessible() && faults[podModule{s.Pod(), code}].IsLasting() {
-				delete(short, s.Name)
+				delete(transient, s.Name)
 			}
 		}
 	}
-	return short
+	return transient
 }
 
-// moduleFault returns the failures of an integration whose problem is a module's error, and otherwise nil. Each accepted login has
-// probed the modules.
+// moduleFault returns the failures of an integration whose problem is a module's error, and otherwise nil. The last failure is at
+// LastSuccess, because every accepted login also probes the modules.
 func (s Status) moduleFault() *account.FailureSeries {
 	if s.Reason != account.ReasonModuleError || s.StateSince == nil || s.LastSuccess == nil {
 		return nil
@@ -56,8 +57,8 @@ func (s Status) moduleFault() *account.FailureSeries {
 
 type podModule struct{ pod, code string }
 
-// moduleFaults returns the failures of each module since its last success for any integration of the pod. A status shows only its last
-// check, so failures before the last CauseWindow are left out: a success after them may no longer show.
+// moduleFaults returns, for each pod and module, the failures since the module last answered any integration of the pod. It leaves out
+// failures older than CauseWindow. A status shows only its last check, so a success that followed such a failure may have been overwritten.
 func (m Mount) moduleFaults(now time.Time) map[podModule]account.FailureSeries {
 	successes := m.moduleSuccesses()
 	faults := map[podModule]account.FailureSeries{}

@@ -53,7 +53,7 @@ func (m Mount) SignersFor(status *Status) (signers []Signer) {
 			continue
 		}
 
-		// A signer that one pod uses serves another only if that is listed exactly.
+		// If one pod already uses the signer, another may do so only if allowed_server_hosts lists its exact host.
 		settings.FirstPodURL = m.podOfSigner(s.Name, status.ServerURL)
 		if settings.PermitsAddress(status.ServerURL) == nil {
 			signers = append(signers, s)
@@ -62,7 +62,8 @@ func (m Mount) SignersFor(status *Status) (signers []Signer) {
 	return signers
 }
 
-// podOfSigner returns the URL of a pod whose integrations use the signer, or "" if there is none. It prefers the given one.
+// podOfSigner returns the URL of a pod whose integrations use the signer, or "" if there is none. It returns preferred if that is such a
+// URL.
 func (m Mount) podOfSigner(signer, preferred string) (serverURL string) {
 	for i := range m.Statuses {
 		if s := &m.Statuses[i]; serverURL != preferred && s.Token != nil && s.Token.Signer == signer {
@@ -141,8 +142,8 @@ func (s Signer) DisplayStateSince(now time.Time) time.Time {
 }
 
 // SignerSeverity returns the severity of a signer's state, as returned by Signer.DisplayState.
-func SignerSeverity(standing account.SignerState) account.Severity {
-	switch standing {
+func SignerSeverity(state account.SignerState) account.Severity {
+	switch state {
 	case account.SignerOK:
 		return account.SeverityOK
 	case account.SignerRefused, SignerCertificateExpired:

@@ -33,8 +33,8 @@ type Status struct {
 	Description string       `json:"description"`
 	Directory   string       `json:"directory"`
 	Disabled    bool         `json:"disabled"`     // disabled in Vault, as opposed to in Oracle
-	PausedUntil *time.Time   `json:"paused_until"` // see PausedAt
-	AutoRotate  *bool        `json:"auto_rotate"`  // nil means true; see RotationOff
+	PausedUntil *time.Time   `json:"paused_until"` // the end of a pause of the checks, or nil
+	AutoRotate  *bool        `json:"auto_rotate"`  // false if scheduled rotation is turned off; nil means true
 	RolesChange *RolesChange `json:"roles_change"` // the last change in the past 35 days, or nil
 
 	Rules             PasswordRules `json:"rules"`
@@ -48,7 +48,9 @@ type Status struct {
 	LastRotation      *time.Time    `json:"last_rotation_time"`
 	NextRotation      *time.Time    `json:"next_rotation_time"`
 
-	Held                   bool                  `json:"held"` // see HeldAt
+	// Held means that the lockout guard held the logins when the engine sent the status. The hold may have expired since, which HeldAt
+	// takes into account.
+	Held                   bool                  `json:"held"`
 	HeldUntil              *time.Time            `json:"held_until"`
 	RefusedLogins          int                   `json:"refused_logins"`
 	AttemptsLeft           *int                  `json:"attempts_left"`
@@ -59,26 +61,33 @@ type Status struct {
 	Modules                map[string]Module     `json:"modules"`
 	Warnings               []string              `json:"warnings"`
 
-	PasswordRefused     bool                     `json:"password_refused"`  // Oracle refused the last login with the stored password, whatever the state
-	RefusedAfterRelease bool                     `json:"release_refused"`   // Oracle refused it, or the token, after a release too
-	OracleMessage       string                   `json:"oracle_message"`    // Oracle's words for that refusal, or ""
-	PasswordReplaced    *bool                    `json:"password_replaced"` // nil with older engines; see PasswordExpiredOrReplaced
-	DirectoryView       DirectoryView            `json:"directory_view"`
-	Users               []account.UserAuditFacts `json:"audit_users"` // the current user, then the standby; nil with older engines
+	// PasswordRefused means that Oracle refused the last login with the stored password, whatever the state.
+	PasswordRefused bool `json:"password_refused"`
+	// RefusedAfterRelease means that Oracle refuses the password or the token, and also did so after a release or an unlock.
+	RefusedAfterRelease bool `json:"release_refused"`
+	// OracleMessage is the text with which Oracle explained its refusal of the password, or "".
+	OracleMessage string `json:"oracle_message"`
+	// PasswordReplaced means that the directory shows a newer password than the stored one. It is nil with older engines.
+	PasswordReplaced *bool `json:"password_replaced"`
+
+	DirectoryView DirectoryView            `json:"directory_view"`
+	Users         []account.UserAuditFacts `json:"audit_users"` // the current user, then the standby; nil with older engines
 
 	Access account.AccessKind `json:"access"` // empty if the engine does not support tokens
 	Token  *Token             `json:"token"`  // nil if the integration has neither a signer nor a client secret
 	Usage  PasswordUsage      `json:"usage"`
 
-	ClientID     string     `json:"client_id"` // empty without a client secret; see TokenKind
+	ClientID     string     `json:"client_id"` // empty unless the integration has a client secret
 	SecretSet    *time.Time `json:"client_secret_set_time"`
-	SecretExpiry *time.Time `json:"client_secret_expiry_time"` // by the policy alone
-	FailingURL   string     `json:"failing_url"`               // the client's identity domain, if the last check has failed there
+	SecretExpiry *time.Time `json:"client_secret_expiry_time"` // when the secret reaches the policy's client_secret_max_age
+	FailingURL   string     `json:"failing_url"`               // the URL of the client's identity domain, if the last check failed there
 
-	PasswordUnused           bool `json:"password_unused"`                // see NeedsPassword
+	PasswordUnused           bool `json:"password_unused"`                // applications have read only tokens in the last 35 days
 	PasswordLoginsMaybeEnded bool `json:"password_logins_may_have_ended"` // Oracle may reject the user because it has ended password logins
 
-	Retirement account.RetirementReadiness `json:"password_retirement"` // empty with older engines, and without both a password and a signer
+	// Retirement says whether the password can be retired. It is empty with older engines, and unless the integration has both a password
+	// and a signer.
+	Retirement account.RetirementReadiness `json:"password_retirement"`
 
 	Standby *Status `json:"standby"` // the other account of a pair, or nil; only the fields about one account are set
 
@@ -86,7 +95,9 @@ type Status struct {
 
 	FormerUsernames []string `json:"former_usernames"` // users that have left the integration
 
-	CheckInconclusive bool `json:"no_result"` // only in the answer to a check: it verified nothing, so the other fields are from before
+	// CheckInconclusive is set only in the response to a check. It means that the check left the password or the token unverified, so the
+	// other fields show earlier results.
+	CheckInconclusive bool `json:"no_result"`
 
 	// Raw is the status as the engine sent it. The agent's JSON output is built from Raw, to keep fields that a newer engine adds.
 	Raw json.RawMessage `json:"-"`
@@ -120,7 +131,8 @@ func (s Status) RotationInProgress() bool {
 	return s.RotationPhase == account.PhasePrepared || s.RotationPhase == account.PhaseSent || s.RotationPhase == account.PhaseUnverified
 }
 
-// ApplicationsFollowRotations reports whether applications are known to follow rotations, because those are scheduled, have happened before, or swap a pair.
+// ApplicationsFollowRotations reports whether applications are known to pick up a rotated password. They are if rotation is not turned off,
+// and the integration is a pair, has a scheduled rotation or was rotated before.
 func (s Status) ApplicationsFollowRotations() bool {
 	return !s.RotationOff() && (s.Standby != nil || s.NextRotation != nil || s.LastRotation != nil)
 }
@@ -161,9 +173,9 @@ func (s Status) Accounts() []Status {
 // PasswordRules are the password rules in use.
 type PasswordRules struct {
 	MaxAge               int64  `json:"password_max_age"` // in seconds, or 0 if passwords never expire
-	ExpiryWarningSeconds *int64 `json:"expiry_warning"`   // in seconds
+	ExpiryWarningSeconds *int64 `json:"expiry_warning"`
 	Source               string `json:"source"`           // policy or directory
-	MaxAgeEnforced       *bool  `json:"max_age_enforced"` // nil means true; see Status.MaxAgeUnenforced
+	MaxAgeEnforced       *bool  `json:"max_age_enforced"` // false if Oracle does not expire the password; nil means true
 }
 
 // DirectoryView is a part of the directory's last report about a user.

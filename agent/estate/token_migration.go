@@ -24,7 +24,7 @@ type Token struct {
 // PasswordUsage describes the reads of an integration's password.
 type PasswordUsage struct {
 	ProcessTrackedSince *time.Time       `json:"since"`                // when the plugin process started counting reads
-	ReadsTrackedSince   *time.Time       `json:"password_reads_since"` // like Since, but stored across restarts; nil with older engines
+	ReadsTrackedSince   *time.Time       `json:"password_reads_since"` // when counting started, kept across restarts; nil with older engines
 	LastRead            *time.Time       `json:"password_last_read_time"`
 	Readers             []PasswordReader `json:"password_readers"` // the latest first, at most 20
 }
@@ -33,7 +33,7 @@ type PasswordUsage struct {
 type PasswordReader struct {
 	Name       string    `json:"display_name"`
 	Entity     string    `json:"entity_id"`
-	LastReadAt time.Time `json:"time"` // the client's last read
+	LastReadAt time.Time `json:"time"`
 }
 
 // RecentReaders returns the clients that read the password within account.UsageWindow, the latest first.
@@ -57,8 +57,8 @@ func (u PasswordUsage) HistoryTooShort(now time.Time) bool {
 // so it counts as needed until applications read tokens.
 func (s Status) NeedsPassword() bool { return s.Access != account.AccessToken && !s.PasswordUnused }
 
-// retirement returns the engine's decision on retiring the password of an integration whose token works. For an older engine, which sends
-// none, the reads decide.
+// retirement returns the engine's decision on retiring the password of an integration whose token works. An older engine sends no decision,
+// so retirement then derives one from the reads of the password.
 func (s Status) retirement(now time.Time) account.RetirementReadiness {
 	switch {
 	case s.Retirement != "":

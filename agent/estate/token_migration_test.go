@@ -19,7 +19,11 @@ func TestNextStep(t *testing.T) {
 	}
 	works := &estate.Token{Signer: "fin", Severity: account.SeverityOK, Reason: account.ReasonLoggedIn, LastSuccess: ago(time.Hour)}
 	read := func(last time.Duration) estate.PasswordUsage {
-		return estate.PasswordUsage{ProcessTrackedSince: ago(time.Hour), LastRead: ago(last), Readers: []estate.PasswordReader{{Name: "approle-gl", LastReadAt: *ago(last)}}}
+		return estate.PasswordUsage{
+			ProcessTrackedSince: ago(time.Hour),
+			LastRead:            ago(last),
+			Readers:             []estate.PasswordReader{{Name: "approle-gl", LastReadAt: *ago(last)}},
+		}
 	}
 
 	reached := map[estate.MigrationStep]bool{}

@@ -27,7 +27,7 @@ type Source interface {
 type ReceiverBacklog struct {
 	Receiver string
 	Count    int
-	Since    time.Time // time of the oldest message or of a failed probe, or zero
+	Since    time.Time // since when the oldest message has waited or the receiver has failed its test; otherwise zero
 }
 
 // NotificationCount is the number of messages for one combination of receiver and delivery result.
@@ -83,15 +83,15 @@ func (c *collector) Collect(into chan<- prometheus.Metric) {
 
 	s.emitNotificationCounts(c.source.Notifications())
 	receivers := seenLabelValues{}
-	waiting := c.source.Waiting()
-	for _, backlog := range waiting {
+	backlogs := c.source.Waiting()
+	for _, backlog := range backlogs {
 		if name := backlog.Receiver; receivers.add(name) {
 			s.emitGauge(c.descs.notificationsPending, float64(backlog.Count), name)
 			s.emitTimestamp(c.descs.notificationsPendingSince, &backlog.Since, name)
 		}
 	}
 
-	if hasReceivers := len(waiting) > 0; hasReceivers {
+	if hasReceivers := len(backlogs) > 0; hasReceivers {
 		s.emitGauge(c.descs.sentLogStored, boolValue(c.source.Stored()))
 	}
 	if at, known := c.source.TokenExpiry(); known {

@@ -105,7 +105,9 @@ func (d descs) all() []*family {
 	return []*family{
 		d.state, d.reason, d.expiry, d.lastCheck, d.lastSuccess, d.nextCheck, d.lastRotation, d.rotationDue, d.held, d.moduleAccessible, d.directoryState,
 		d.severity, d.signerSeverity, d.maxAgeUnenforced, d.rotationFailed, d.plannedChange, d.directoryExpiring, d.directoryExpiry,
-		d.integrationsByAccess, d.passwordLoginDeadline, d.passwordRead, d.needsPassword, d.signerState, d.certificateExpiry, d.certificateWarnFrom, d.secretExpiry,
-		d.sweepLag, d.sourceUp, d.notifications, d.notificationsPending, d.notificationsPendingSince, d.sentLogStored, d.vaultTokenExpiry, d.configReloadOK, d.build,
+		d.integrationsByAccess, d.passwordLoginDeadline, d.passwordRead, d.needsPassword,
+		d.signerState, d.certificateExpiry, d.certificateWarnFrom, d.secretExpiry,
+		d.sweepLag, d.sourceUp, d.notifications, d.notificationsPending, d.notificationsPendingSince,
+		d.sentLogStored, d.vaultTokenExpiry, d.configReloadOK, d.build,
 	}
 }

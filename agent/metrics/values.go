@@ -6,8 +6,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// sweepLag returns how late the most overdue check or rotation is. The lag is unknown before the first report. While the mount is
-// down, sweepLag adds the time since the last report. Otherwise the lag would stay at its last value and look healthy.
+// sweepLag returns how late the most overdue check or rotation is. The lag is unknown before the first report. While the mount cannot be
+// read, sweepLag adds the time since the last report. Otherwise the lag would stay at its last value and look healthy.
 func sweepLag(mount estate.Mount, now time.Time) (lag time.Duration, known bool) {
 	if mount.Revision == "" {
 		return 0, false

@@ -16,10 +16,13 @@ func TestSweepLagOfDownMountGrowsWithReportAge(t *testing.T) {
 		lag   time.Duration
 		known bool
 	}{
-		"never read":            {estate.Mount{Sweep: estate.Sweep{LagSeconds: 5}}, 0, false},
-		"up, nothing overdue":   {estate.Mount{Revision: "r", Up: true, ReadAt: now.Add(-40 * time.Second)}, 0, true},
-		"up, something overdue": {estate.Mount{Revision: "r", Up: true, ReadAt: now.Add(-time.Hour), Sweep: estate.Sweep{LagSeconds: 90}}, 90 * time.Second, true},
-		"down for two hours":    {estate.Mount{Revision: "r", ReadAt: now.Add(-2 * time.Hour)}, 2 * time.Hour, true},
+		"never read":          {estate.Mount{Sweep: estate.Sweep{LagSeconds: 5}}, 0, false},
+		"up, nothing overdue": {estate.Mount{Revision: "r", Up: true, ReadAt: now.Add(-40 * time.Second)}, 0, true},
+		"up, something overdue": {
+			estate.Mount{Revision: "r", Up: true, ReadAt: now.Add(-time.Hour), Sweep: estate.Sweep{LagSeconds: 90}},
+			90 * time.Second, true,
+		},
+		"down for two hours": {estate.Mount{Revision: "r", ReadAt: now.Add(-2 * time.Hour)}, 2 * time.Hour, true},
 		"down, something overdue": {
 			estate.Mount{Revision: "r", ReadAt: now.Add(-2 * time.Hour), Sweep: estate.Sweep{LagSeconds: 90}},
 			2*time.Hour + 90*time.Second, true,
