@@ -37,7 +37,7 @@ func TestCandidateLifetime(t *testing.T) {
 	}
 }
 
-func TestFullUntil(t *testing.T) {
+func TestCandidatesFullUntil(t *testing.T) {
 	t.Parallel()
 	hour := func(n int) time.Time { return accounttest.Start.Add(time.Duration(n) * time.Hour) }
 	var never time.Time

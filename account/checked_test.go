@@ -20,7 +20,7 @@ func TestForeignFailuresAreUnknownWithoutDirectoryAnswer(t *testing.T) {
 	}
 }
 
-func TestAcceptedElsewhere(t *testing.T) {
+func TestRecordAfterNonCheckLogin(t *testing.T) {
 	t.Parallel()
 	s, now := accounttest.Snapshot(), accounttest.Start.Add(70*time.Minute)
 	accounttest.WithLogin(account.LoginRefused)(&s)

@@ -114,7 +114,7 @@ func TestHealthAfter(t *testing.T) {
 	}{
 		"the first answer": {
 			account.DirectoryHealth{},
-			accounttest.LookUpOf(accounttest.Counted(0)), later,
+			accounttest.LookupOf(accounttest.Counted(0)), later,
 			account.DirectoryHealth{LoginRevision: 1, State: account.DirectoryOK, Since: later, LastSuccess: later},
 			true,
 		},
@@ -125,7 +125,7 @@ func TestHealthAfter(t *testing.T) {
 			true,
 		},
 		"again, soon after": {
-			ok, accounttest.LookUpOf(accounttest.Counted(0)), accounttest.Start.Add(5*time.Minute - 1),
+			ok, accounttest.LookupOf(accounttest.Counted(0)), accounttest.Start.Add(5*time.Minute - 1),
 			account.DirectoryHealth{
 				LoginRevision: 1, State: account.DirectoryOK, Since: accounttest.Start,
 				LastSuccess: accounttest.Start.Add(5*time.Minute - 1),
@@ -133,7 +133,7 @@ func TestHealthAfter(t *testing.T) {
 			false,
 		},
 		"again, some time after": {
-			ok, accounttest.LookUpOf(accounttest.Counted(0)), accounttest.Start.Add(5 * time.Minute),
+			ok, accounttest.LookupOf(accounttest.Counted(0)), accounttest.Start.Add(5 * time.Minute),
 			account.DirectoryHealth{
 				LoginRevision: 1, State: account.DirectoryOK, Since: accounttest.Start,
 				LastSuccess: accounttest.Start.Add(5 * time.Minute),
@@ -141,7 +141,7 @@ func TestHealthAfter(t *testing.T) {
 			true,
 		},
 		"again, the clock went back": {
-			ok, accounttest.LookUpOf(accounttest.Counted(0)), accounttest.Start.Add(-time.Hour),
+			ok, accounttest.LookupOf(accounttest.Counted(0)), accounttest.Start.Add(-time.Hour),
 			account.DirectoryHealth{
 				LoginRevision: 1, State: account.DirectoryOK, Since: accounttest.Start,
 				LastSuccess: accounttest.Start.Add(-time.Hour),
@@ -149,16 +149,16 @@ func TestHealthAfter(t *testing.T) {
 			true,
 		},
 		"refused": {
-			ok, accounttest.LookUpRefused, later,
+			ok, accounttest.LookupRefused, later,
 			account.DirectoryHealth{
 				LoginRevision: 1, State: account.DirectoryRejected, Since: later, LastSuccess: accounttest.Start,
 				Detail: "HTTP 401",
 			},
 			true,
 		},
-		"refused again": {rejected, accounttest.LookUpRefused, later, rejected, false},
+		"refused again": {rejected, accounttest.LookupRefused, later, rejected, false},
 		"forbidden": {
-			ok, accounttest.LookUpForbidden, later,
+			ok, accounttest.LookupForbidden, later,
 			account.DirectoryHealth{
 				LoginRevision: 1, State: account.DirectoryForbidden, Since: later, LastSuccess: accounttest.Start,
 				Detail: "HTTP 403",
@@ -174,7 +174,7 @@ func TestHealthAfter(t *testing.T) {
 			true,
 		},
 		"not responded": {
-			ok, accounttest.LookUpUnanswered, later,
+			ok, accounttest.LookupUnanswered, later,
 			account.DirectoryHealth{LoginRevision: 1, State: account.DirectoryUnreachable, Since: later, LastSuccess: accounttest.Start},
 			true,
 		},
@@ -182,7 +182,7 @@ func TestHealthAfter(t *testing.T) {
 			account.DirectoryHealth{
 				LoginRevision: 0, State: account.DirectoryOK, Since: accounttest.Start, LastSuccess: accounttest.Start,
 			},
-			accounttest.LookUpRefused, later,
+			accounttest.LookupRefused, later,
 			account.DirectoryHealth{LoginRevision: 1, State: account.DirectoryRejected, Since: later, Detail: "HTTP 401"},
 			true,
 		},
@@ -196,7 +196,7 @@ func TestHealthAfter(t *testing.T) {
 			true,
 		},
 		"recovery clears the detail": {
-			rejected, accounttest.LookUpOf(accounttest.Counted(0)), later,
+			rejected, accounttest.LookupOf(accounttest.Counted(0)), later,
 			account.DirectoryHealth{LoginRevision: 1, State: account.DirectoryOK, Since: later, LastSuccess: later},
 			true,
 		},

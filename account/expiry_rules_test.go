@@ -12,7 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-func TestRules(t *testing.T) {
+func TestExpiryAndLockRules(t *testing.T) {
 	t.Parallel()
 	days := func(n int) *time.Duration { return new(time.Duration(n) * account.Day) }
 	tests := map[string]struct {
@@ -116,7 +116,7 @@ func TestPasswordSet(t *testing.T) {
 }
 
 // With a directory, an account on hold is still looked up on schedule. Without one, it waits for the hold to end.
-func TestDueAtWithDirectory(t *testing.T) {
+func TestCheckDueAtWithDirectory(t *testing.T) {
 	t.Parallel()
 	now := accounttest.Start.Add(90 * time.Minute)
 	slot := accounttest.Snapshot().Record.NextCheckSlot

@@ -11,7 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-func TestMayBegin(t *testing.T) {
+func TestRotationBlocker(t *testing.T) {
 	t.Parallel()
 	const (
 		allowed  = account.NoFailure
@@ -78,7 +78,7 @@ func TestMayBegin(t *testing.T) {
 		"refused login":                 {directory, accounttest.Spent(accounttest.EngineRefused), charged, allowed},
 		"refused login, self-managed":   {self, accounttest.Spent(accounttest.EngineRefused), charged, charged},
 		"unanswered login":              {directory, accounttest.Spent(accounttest.EngineUnanswered), charged, allowed},
-		"refused login of an operator":  {directory, accounttest.Spent(accounttest.PersonRefused), charged, allowed},
+		"refused login of an operator":  {directory, accounttest.Spent(accounttest.OperatorRefused), charged, allowed},
 
 		"directory counts no failure": {directory, counted(0), allowed, allowed},
 		"two attempts left":           {directory, counted(3), allowed, allowed},

@@ -301,7 +301,7 @@ func TestHistoryWith(t *testing.T) {
 	}
 }
 
-func TestRecently(t *testing.T) {
+func TestAppendAndSplitRecent(t *testing.T) {
 	t.Parallel()
 	recent := func(from, to int64) account.History {
 		return account.History{IntegrationID: "id", Events: numbered(from, to)}

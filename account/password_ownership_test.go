@@ -10,7 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-func TestOwnsPassword(t *testing.T) {
+func TestOracleHasStoredPassword(t *testing.T) {
 	t.Parallel()
 	const stored = "stored"
 	set, later := accounttest.Start, accounttest.Start.Add(3*time.Hour)

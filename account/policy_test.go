@@ -163,7 +163,7 @@ func TestExpiry(t *testing.T) {
 }
 
 // The key shows whether a stored check time was computed from the current schedule.
-func TestScheduleKey(t *testing.T) {
+func TestCheckScheduleKey(t *testing.T) {
 	t.Parallel()
 	seen := map[string]bool{}
 	for _, p := range []account.Policy{
@@ -301,7 +301,7 @@ func TestRotationFieldsKeepStoredNames(t *testing.T) {
 	}
 }
 
-func TestRotationKey(t *testing.T) {
+func TestRotationScheduleKey(t *testing.T) {
 	t.Parallel()
 	change := func(change func(*account.Policy)) account.Policy {
 		p := account.DefaultPolicy()

@@ -9,7 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account/lockout"
 )
 
-func TestResumeAt(t *testing.T) {
+func TestRotationResumesAt(t *testing.T) {
 	t.Parallel()
 	type rotation = account.RotationStatus
 	const (
@@ -42,7 +42,7 @@ func TestResumeAt(t *testing.T) {
 
 		clean       lockout.Ledger
 		locked      = accounttest.See(clean, accounttest.LockedView(), at(2*time.Hour))
-		oneRefused  = accounttest.Spent(accounttest.PersonRefused).WithRejectedPassword("a", accounttest.Start)
+		oneRefused  = accounttest.Spent(accounttest.OperatorRefused).WithRejectedPassword("a", accounttest.Start)
 		bothRefused = oneRefused.WithRejectedPassword("b", accounttest.Start)
 	)
 

@@ -107,7 +107,7 @@ func TestDaysUntil(t *testing.T) {
 	}
 }
 
-func TestDueAt(t *testing.T) {
+func TestCheckDueAt(t *testing.T) {
 	t.Parallel()
 	now := accounttest.Start.Add(90 * time.Minute)
 	s := accounttest.Snapshot()

@@ -213,7 +213,7 @@ func adviceKinds() kinds {
 // refusalProblems returns the problems that change the advice after a rejection, but no severity.
 func refusalProblems() []problem {
 	refused := accounttest.EngineRefused
-	byPerson := accounttest.PersonRefused
+	byPerson := accounttest.OperatorRefused
 	token := lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused, Token: true}
 	hasPasswordAndSigner := func(s account.Snapshot) bool { return hasPassword(s) && hasSigner(s) }
 

@@ -94,7 +94,7 @@ a stored integration, directory or signer uses a host that is no longer allowed.
 }
 
 func (b *backend) configRead(_ context.Context, _ request) (*logical.Response, error) {
-	config := b.cache.Settings()
+	config := b.cache.Config()
 	return &logical.Response{Data: map[string]any{
 		"allowed_hosts":                  config.AllowedHosts,
 		"max_concurrent_checks":          config.MaxChecks,
@@ -107,7 +107,7 @@ func (b *backend) configRead(_ context.Context, _ request) (*logical.Response, e
 }
 
 func (b *backend) configWrite(ctx context.Context, req request) (*logical.Response, error) {
-	err := b.store.ChangeSettings(ctx, func(config store.Config) (store.Config, error) { return mergeConfig(config, req.fields) })
+	err := b.store.ChangeConfig(ctx, func(config store.Config) (store.Config, error) { return mergeConfig(config, req.fields) })
 	if err != nil {
 		return nil, err
 	}
@@ -155,7 +155,7 @@ func mergeLookupPeriod(config *store.Config, f fields) error {
 
 // mergeConfig applies the request's fields to the mount's settings, and validates the result.
 func mergeConfig(config store.Config, f fields) (store.Config, error) {
-	byDefault := store.DefaultSettings()
+	byDefault := store.DefaultConfig()
 	applyField(f, "allowed_hosts", &config.AllowedHosts, byDefault.AllowedHosts)
 	applyField(f, "max_concurrent_checks", &config.MaxChecks, byDefault.MaxChecks)
 	applyField(f, "max_concurrent_checks_per_host", &config.MaxChecksPerHost, byDefault.MaxChecksPerHost)
@@ -194,7 +194,7 @@ func mergeConfig(config store.Config, f fields) (store.Config, error) {
 }
 
 func (b *backend) configDelete(ctx context.Context, _ request) (*logical.Response, error) {
-	if err := b.store.ResetSettings(ctx); err != nil {
+	if err := b.store.ResetConfig(ctx); err != nil {
 		return nil, err
 	}
 	return disallowedHostsResponse(b.cache), nil
@@ -216,5 +216,5 @@ func disallowedHostsResponse(cache *store.Cache) *logical.Response {
 	}
 	return withWarnings(nil, []string{"allowed_hosts no longer allows the hosts of " + strings.Join(cut, " and ") +
 		", so the engine neither checks nor rotates them, and requests no tokens there: " +
-		"a write replaces the whole list, so if you still use them, run `" + store.HostsCommand(cache.Settings().AllowedHosts, hosts...) + "`"})
+		"a write replaces the whole list, so if you still use them, run `" + store.HostsCommand(cache.Config().AllowedHosts, hosts...) + "`"})
 }

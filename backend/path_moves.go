@@ -99,8 +99,8 @@ func (b *backend) moveWrite(ctx context.Context, req request) (*logical.Response
 	switch {
 	case move.From == move.To && move.CACert == nil:
 		return nil, usererror.BadRequest("a move needs new_server_url or new_ca_cert")
-	case !oracle.HostAllowed(b.cache.Settings().AllowedHosts, move.To):
-		return nil, store.NewHostNotAllowedError(b.cache.Settings().AllowedHosts, "new_server_url", move.To)
+	case !oracle.HostAllowed(b.cache.Config().AllowedHosts, move.To):
+		return nil, store.NewHostNotAllowedError(b.cache.Config().AllowedHosts, "new_server_url", move.To)
 	}
 
 	if err := b.store.SetMove(ctx, req.name, &move); err != nil {
@@ -145,7 +145,7 @@ func readableMove(ctx context.Context, s *store.Store, move store.MoveApproval) 
 		"expiry_time":        clock.Stamp(move.Expires),
 		"new_ca_fingerprint": move.CAFingerprintText(),
 		"target_changed":     changes.URLOrCADiffers,
-		"ca_changed":         changes.OnlyCADiffers,
+		"ca_changed":         changes.SameURLLackedCA,
 	}
 	if move.CACert != nil {
 		data["new_ca_cert"] = *move.CACert

@@ -144,7 +144,7 @@ func (b *backend) report(_ context.Context, req request) (*logical.Response, err
 		"sweep":          b.sweepHealth(now),
 		"version":        b.version.Version,
 	}
-	addTimes(data, map[string]time.Time{"password_end_time": b.cache.Settings().PasswordsEnd()})
+	addTimes(data, map[string]time.Time{"password_end_time": b.cache.Config().PasswordsEnd()})
 	return &logical.Response{Data: data}, nil
 }
 

@@ -78,7 +78,7 @@ func (w *Writer) deleteUnusedLedger(ctx context.Context, user account.ID, name s
 	brief, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
 
-	err := w.verifier.DeleteUnusedLedger(brief, user)
+	err := w.verifier.DeleteLedgerIfEmpty(brief, user)
 	if errors.Is(err, store.ErrDamaged) {
 		err = w.store.DeleteLedger(brief, user)
 	}

@@ -25,8 +25,8 @@ import (
 // A lookup's answer is also stored as the directory's health. This file looks up one user. setpassword.go sets passwords in the
 // same two ways, and lookup_search.go sends the requests of the periodic rounds of lookups.
 
-// LookUps looks up users in directories.
-type LookUps interface {
+// LookupClient looks up users in directories.
+type LookupClient interface {
 	LookUp(ctx context.Context, directory oracle.Directory, username string) oracle.LookupResult
 	LookUpByToken(ctx context.Context, directory oracle.Directory, username string) (oracle.LookupResult, bool)
 	SearchByToken(ctx context.Context, directory oracle.Directory, usernames []string) (oracle.UserSearchResult, bool)
@@ -36,16 +36,16 @@ type LookUps interface {
 
 // DirectoryClient looks up users in directories. The lockout guard covers each directory's own logins.
 type DirectoryClient struct {
-	store    *store.Store
-	lookUps  LookUps
-	verifier *Verifier
-	detach   func(context.Context) (context.Context, context.CancelFunc)
-	logError func(text string, args ...any)
+	store        *store.Store
+	lookupClient LookupClient
+	verifier     *Verifier
+	detach       func(context.Context) (context.Context, context.CancelFunc)
+	logError     func(text string, args ...any)
 }
 
 // NewDirectoryClient returns a DirectoryClient. The detach function must return a context that outlives its parent, so that logins
 // can finish. A canceled login counts as unanswered, and two unanswered logins put the directory on hold.
-func NewDirectoryClient(s *store.Store, lookUps LookUps, verifier *Verifier,
+func NewDirectoryClient(s *store.Store, lookUps LookupClient, verifier *Verifier,
 	detach func(context.Context) (context.Context, context.CancelFunc), logError func(text string, args ...any),
 ) *DirectoryClient {
 	return &DirectoryClient{s, lookUps, verifier, detach, logError}
@@ -67,13 +67,13 @@ type loadedDirectory struct {
 	policy account.Policy   // limits the directory's own logins
 }
 
-// A timedLookUp is the result of a lookup, with the time of its answer.
-type timedLookUp struct {
+// A timedLookup is the result of a lookup, with the time of its answer.
+type timedLookup struct {
 	oracle.LookupResult
 	at time.Time
 }
 
-func (l timedLookUp) timedStatus() TimedStatus { return TimedStatus{Status: l.Status, At: l.at} }
+func (l timedLookup) timedStatus() TimedStatus { return TimedStatus{Status: l.Status, At: l.at} }
 
 // LookupFuncFor returns a function that looks up the integration's user in its directory. It returns nil if the integration has no directory.
 func (c *DirectoryClient) LookupFuncFor(i account.Integration) LookupFunc {
@@ -91,13 +91,13 @@ func (c *DirectoryClient) LookupFuncFor(i account.Integration) LookupFunc {
 }
 
 // lookUp asks an integration's directory about its user, with a token if there is one, and otherwise with a login.
-func (c *DirectoryClient) lookUp(ctx context.Context, i account.Integration) (timedLookUp, error) {
+func (c *DirectoryClient) lookUp(ctx context.Context, i account.Integration) (timedLookup, error) {
 	d, err := c.loadPermitted(ctx, i)
 	if err != nil {
-		return timedLookUp{}, err
+		return timedLookup{}, err
 	}
 
-	look, hasToken := c.lookUps.LookUpByToken(ctx, d.target, i.Username)
+	look, hasToken := c.lookupClient.LookUpByToken(ctx, d.target, i.Username)
 	if !hasToken {
 		return c.lookUpInBackground(ctx, d, i)
 	}
@@ -105,14 +105,14 @@ func (c *DirectoryClient) lookUp(ctx context.Context, i account.Integration) (ti
 	at := clock.Now()
 	c.saveHealth(ctx, d.Directory, look)
 	c.store.RecordLookupAuditGap(ctx, i, look.Status)
-	return timedLookUp{look, at}, nil
+	return timedLookup{look, at}, nil
 }
 
 // lookUpInBackground looks up an integration's user with a login of the directory. If ctx ends first, it returns an error,
 // but a login that has begun runs to its end. A canceled one would count as unanswered, and could put the directory on hold.
-func (c *DirectoryClient) lookUpInBackground(ctx context.Context, d loadedDirectory, i account.Integration) (timedLookUp, error) {
+func (c *DirectoryClient) lookUpInBackground(ctx context.Context, d loadedDirectory, i account.Integration) (timedLookup, error) {
 	type result struct {
-		look timedLookUp
+		look timedLookup
 		err  error
 	}
 	answered := make(chan result, 1)
@@ -151,7 +151,7 @@ func (c *DirectoryClient) lookUpInBackground(ctx context.Context, d loadedDirect
 	select {
 	case r = <-answered:
 	case <-ctx.Done():
-		return timedLookUp{}, fmt.Errorf("wait for the directory: %w", context.Cause(ctx))
+		return timedLookup{}, fmt.Errorf("wait for the directory: %w", context.Cause(ctx))
 	}
 
 	// While there is time, wait for the health too, so that the caller's next read of the directory shows it.
@@ -167,8 +167,8 @@ func (c *DirectoryClient) lookUpInBackground(ctx context.Context, d loadedDirect
 func (c *DirectoryClient) lookUpByLogin(
 	ctx context.Context, directoryAccount account.ID, by lockout.Initiator, username string,
 	load func(context.Context) (loadedDirectory, error),
-) (timedLookUp, lockout.Decision, error) {
-	var look timedLookUp
+) (timedLookup, lockout.Decision, error) {
+	var look timedLookup
 	verification, err := c.verifier.Verify(ctx, directoryAccount, by, func(ctx context.Context) (Attempt, error) {
 		d, err := load(ctx)
 		if err != nil {
@@ -176,7 +176,7 @@ func (c *DirectoryClient) lookUpByLogin(
 		}
 
 		attempt := d.attempt(func(ctx context.Context) oracle.SurveyResult {
-			look.LookupResult = c.lookUps.LookUp(ctx, d.target, username)
+			look.LookupResult = c.lookupClient.LookUp(ctx, d.target, username)
 			look.at = clock.Now()
 			return oracle.SurveyResult{Login: look.Login, Cause: look.Answer}
 		})
@@ -256,7 +256,7 @@ func (c *DirectoryClient) logInBy(ctx context.Context, name string, by lockout.I
 func (c *DirectoryClient) Verify(
 	ctx context.Context, d account.Directory, target oracle.Directory, policy account.Policy, username string,
 ) (oracle.LookupResult, lockout.Decision, error) {
-	c.lookUps.ForgetToken(target)
+	c.lookupClient.ForgetToken(target)
 
 	// Use the given secret instead of loading the directory under the account's lock, because a write may not have stored it yet.
 	given := func(ctx context.Context) (loadedDirectory, error) {
@@ -285,7 +285,7 @@ func (c *DirectoryClient) checkClient(ctx context.Context, name string) error {
 		return err
 	}
 
-	c.lookUps.ForgetToken(d.target)
+	c.lookupClient.ForgetToken(d.target)
 	c.LogIn(ctx, name)
 	return nil
 }

@@ -22,7 +22,7 @@ import (
 type Oracle interface {
 	Pinger
 	Surveyor
-	LookUps
+	LookupClient
 	Setter
 	tokens.Issuer
 	TokenSurveyor

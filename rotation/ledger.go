@@ -99,8 +99,8 @@ func (v *Verifier) resetSince(user account.ID, at time.Time) bool {
 	return v.resets[user].After(at)
 }
 
-// DeleteUnusedLedger deletes a user's ledger, unless it lists a login that Oracle may still count towards a lockout.
-func (v *Verifier) DeleteUnusedLedger(ctx context.Context, user account.ID) error {
+// DeleteLedgerIfEmpty deletes a user's ledger, unless it lists a login that Oracle may still count towards a lockout.
+func (v *Verifier) DeleteLedgerIfEmpty(ctx context.Context, user account.ID) error {
 	unlock, err := v.LockAccountMutex(ctx, user)
 	if err != nil {
 		return err

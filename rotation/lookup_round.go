@@ -115,7 +115,7 @@ func (r *lookupRound) batches(names []string) iter.Seq[batch] {
 
 // accountsToLookUp returns those accounts of an integration that this round should look up, unless a check has done so since the given time.
 func (r *lookupRound) accountsToLookUp(name string, since time.Time) []account.Snapshot {
-	settings := r.engine.cache.Settings()
+	settings := r.engine.cache.Config()
 	s, found := r.engine.cache.Snapshot(name)
 	// A lookup_period of 0 turns off the periodic rounds, but not the round after the engine's start.
 	turnedOff := settings.DisableSweep || (settings.LookupEvery() == 0 && r.engineStartedAt.IsZero())

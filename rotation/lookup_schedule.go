@@ -148,7 +148,7 @@ func (w *domainWatch) run(ctx context.Context, first []string) {
 
 // dueAfter returns a channel that receives when the round after last is due, or nil if lookup_period is 0.
 func (w *domainWatch) dueAfter(last *lookupRound) <-chan time.Time {
-	period := w.engine.cache.Settings().LookupEvery()
+	period := w.engine.cache.Config().LookupEvery()
 	if period == 0 {
 		return nil
 	}

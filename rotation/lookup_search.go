@@ -125,7 +125,7 @@ func (c *DirectoryClient) pollByToken(ctx context.Context, b batch) (search orac
 		return search, true // report true, so that the caller sends no login, which would not help
 	}
 
-	search, hasToken = c.lookUps.SearchByToken(ctx, withoutExtraRequests(d.target), b.usernames())
+	search, hasToken = c.lookupClient.SearchByToken(ctx, withoutExtraRequests(d.target), b.usernames())
 	if hasToken {
 		c.notePoll(ctx, d.Directory, oracle.LookupResult{Login: oracle.LoginUnproved, Answer: search.Answer})
 	}
@@ -145,7 +145,7 @@ func (c *DirectoryClient) pollByLogin(ctx context.Context, i account.Integration
 	login := func(ctx context.Context) oracle.SurveyResult {
 		limited, cancel := context.WithTimeout(ctx, lookupTimeout)
 		defer cancel()
-		look = c.lookUps.LookUp(limited, withoutExtraRequests(d.target), i.Username)
+		look = c.lookupClient.LookUp(limited, withoutExtraRequests(d.target), i.Username)
 
 		// Do not charge a login that got no answer. Rounds are so frequent that a short outage would otherwise put the directory on hold,
 		// and thereby stop rotations.

@@ -87,7 +87,7 @@ func (w *Writer) pingTarget(ctx context.Context, move store.MoveApproval, ref st
 		ServerURL:    target.URL,
 		CACert:       target.CACert,
 		Timeout:      target.Timeout,
-		AllowedHosts: w.cache.Settings().AllowedHosts,
+		AllowedHosts: w.cache.Config().AllowedHosts,
 	})
 	if answer.Delivery == oracle.Answered {
 		return nil

@@ -248,6 +248,6 @@ func (r *Rotator) login(ctx context.Context, cred account.Credential, login orac
 	}
 	target := cred.DirectoryLogin
 	target.Login = login
-	look := r.directories.lookUps.LookUp(ctx, target, cred.Directory.ProbeUser)
+	look := r.directories.lookupClient.LookUp(ctx, target, cred.Directory.ProbeUser)
 	return oracle.SurveyResult{Login: look.Login, Cause: look.Answer}
 }

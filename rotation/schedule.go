@@ -139,7 +139,7 @@ func (e *Engine) busy(name string) bool {
 
 // Limits returns the mount's limits on concurrent jobs, and whether jobs start automatically. It implements sweep.JobRunner.
 func (e *Engine) Limits() sweep.Limits {
-	config := e.cache.Settings()
+	config := e.cache.Config()
 	return sweep.Limits{MaxJobs: config.MaxChecks, MaxJobsPerHost: config.MaxChecksPerHost, AutoStartJobs: !config.DisableSweep}
 }
 

@@ -48,7 +48,7 @@ func lookUpFailed(integration account.Integration, err error) Outcome {
 }
 
 // userOrFailure returns the user that a lookup has found, or else the outcome that ends the rotation.
-func userOrFailure(look timedLookUp) (TimedStatus, Outcome, error) {
+func userOrFailure(look timedLookup) (TimedStatus, Outcome, error) {
 	switch {
 	case !look.Answered():
 		return TimedStatus{}, Outcome{
@@ -84,7 +84,7 @@ func (r *Rotator) lookUpSelf(ctx context.Context, cred account.Credential) (Time
 		return TimedStatus{}, Outcome{}, err
 	}
 
-	var look timedLookUp
+	var look timedLookup
 	verification, err := r.verifier.verifyWithLockHeld(limited, user, lockout.ByEngine, Attempt{
 		Subject:       cred.Subject(passwords),
 		IntegrationID: cred.OwnerID,
@@ -94,7 +94,7 @@ func (r *Rotator) lookUpSelf(ctx context.Context, cred account.Credential) (Time
 		Kind:          storedLogin,
 		BeforeSend:    func(ctx context.Context) error { return r.checkCredentialUnchanged(ctx, cred) },
 		Login: func(ctx context.Context) oracle.SurveyResult {
-			look.LookupResult = r.directories.lookUps.LookUp(ctx, cred.SelfManagedLogin(), passwords.Username)
+			look.LookupResult = r.directories.lookupClient.LookUp(ctx, cred.SelfManagedLogin(), passwords.Username)
 			look.at = clock.Now()
 			return oracle.SurveyResult{Login: look.Login, Cause: look.Answer}
 		},

@@ -39,7 +39,7 @@ var (
 	EngineRefused    = lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused}
 	EngineUnanswered = lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeUnanswered}
 	EnginePending    = lockout.Charge{By: lockout.ByEngine, State: lockout.ChargePending}
-	PersonRefused    = lockout.Charge{By: lockout.ByOperator, State: lockout.ChargeRefused}
+	OperatorRefused  = lockout.Charge{By: lockout.ByOperator, State: lockout.ChargeRefused}
 )
 
 // ChargeIDs returns the IDs of the ledger's charges as one string, such as "ab".
@@ -187,19 +187,19 @@ func WithLedger(l lockout.Ledger) Change { return func(s *account.Snapshot) { s.
 
 // Results of failed lookups.
 var (
-	LookUpRefused = oracle.LookupResult{
+	LookupRefused = oracle.LookupResult{
 		Login:  oracle.LoginRefused,
 		Answer: oracle.Answer{Outcome: oracle.Refused, Delivery: oracle.Answered, HTTPStatus: 401},
 	}
-	LookUpForbidden = oracle.LookupResult{
+	LookupForbidden = oracle.LookupResult{
 		Login:  oracle.LoginAccepted,
 		Answer: oracle.Answer{Outcome: oracle.Forbidden, Delivery: oracle.Answered, HTTPStatus: 403},
 	}
-	LookUpUnanswered = oracle.LookupResult{Login: oracle.LoginUnanswered, Answer: oracle.Answer{Outcome: oracle.Timeout, Delivery: oracle.Unanswered}}
+	LookupUnanswered = oracle.LookupResult{Login: oracle.LoginUnanswered, Answer: oracle.Answer{Outcome: oracle.Timeout, Delivery: oracle.Unanswered}}
 )
 
-// LookUpOf returns a successful lookup that reports v.
-func LookUpOf(v oracle.UserStatus) oracle.LookupResult {
+// LookupOf returns a successful lookup that reports v.
+func LookupOf(v oracle.UserStatus) oracle.LookupResult {
 	return oracle.LookupResult{Login: oracle.LoginAccepted, Answer: oracle.Answer{Outcome: oracle.OK, Delivery: oracle.Answered, HTTPStatus: 200}, Status: v}
 }
 

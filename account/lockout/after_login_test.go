@@ -10,7 +10,7 @@ import (
 )
 
 // Only a directory whose data changes with a login is known to see the pod's logins.
-func TestAfterLogin(t *testing.T) {
+func TestWithLoginTrackingEvidence(t *testing.T) {
 	t.Parallel()
 	count := accounttest.Counted
 	noCount := accounttest.Uncounted(oracle.Yes)

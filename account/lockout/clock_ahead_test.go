@@ -9,7 +9,7 @@ import (
 )
 
 // Timestamps from a clock that was years ahead must neither block logins for years nor allow one at once.
-func TestRebased(t *testing.T) {
+func TestWithFutureTimesClamped(t *testing.T) {
 	t.Parallel()
 	p, ahead := defaultLimits, accounttest.Start.Add(5*8760*time.Hour)
 	at := func(state lockout.ChargeState, by lockout.Initiator, when time.Time) lockout.Ledger {

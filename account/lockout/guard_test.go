@@ -415,7 +415,7 @@ func TestLastAttemptBeforeLockIsDenied(t *testing.T) {
 // The directory's count includes the logins charged before the lookup, so only later ones are subtracted.
 func TestAttemptsLeftCountsOwnChargesOnce(t *testing.T) {
 	t.Parallel()
-	l := accounttest.See(accounttest.Spent(accounttest.EngineRefused, accounttest.PersonRefused), accounttest.Counted(2), accounttest.Start)
+	l := accounttest.See(accounttest.Spent(accounttest.EngineRefused, accounttest.OperatorRefused), accounttest.Counted(2), accounttest.Start)
 	if left, _ := l.AttemptsLeft(); left != 3 {
 		t.Errorf("2 of 5, both the engine's own: %d left", left)
 	}
@@ -476,7 +476,7 @@ func TestUnlockAllowsOneLogin(t *testing.T) {
 
 func TestOnlyCountedRefusalLiftsLimitInARow(t *testing.T) {
 	t.Parallel()
-	refused := accounttest.PersonRefused
+	refused := accounttest.OperatorRefused
 	now := accounttest.Start.Add(2 * time.Hour)
 	l := accounttest.See(accounttest.Spent(refused, refused, refused, refused), withLockThreshold(4, 10), now)
 	for counted, want := range map[bool]lockout.Denial{false: lockout.DenyRefusedInARow, true: lockout.Allowed} {

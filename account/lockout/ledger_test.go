@@ -64,7 +64,7 @@ func TestEveryLoginInFlightBlocksOthers(t *testing.T) {
 	}
 }
 
-func TestKnowsRejected(t *testing.T) {
+func TestRecentlyRejected(t *testing.T) {
 	t.Parallel()
 	short, long := defaultLimits, defaultLimits
 	short.OperatorLoginWindow, long.OperatorLoginWindow = time.Minute, 3*time.Hour
@@ -173,7 +173,7 @@ func TestNewPasswordWaitsForHoldOrBudgetWindow(t *testing.T) {
 	p := defaultLimits
 	p.OperatorLoginWindow, p.HoldPeriod = 48*time.Hour, 24*time.Hour
 
-	l := accounttest.Spent(accounttest.PersonRefused, accounttest.PersonRefused).AfterPasswordWrite("new", p, accounttest.Start)
+	l := accounttest.Spent(accounttest.OperatorRefused, accounttest.OperatorRefused).AfterPasswordWrite("new", p, accounttest.Start)
 	got := lockout.Allow(l, p, lockout.ByEngine, accounttest.Start.Add(time.Minute))
 	if got.Denial != lockout.DenyHeld || !got.Until.Equal(accounttest.Start.Add(24*time.Hour)) {
 		t.Errorf("the hold ends first: %+v", got)

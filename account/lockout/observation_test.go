@@ -18,7 +18,7 @@ func withUnprovenDirectory(l lockout.Ledger) lockout.Ledger {
 	return l
 }
 
-func TestObserved(t *testing.T) {
+func TestWithObservation(t *testing.T) {
 	t.Parallel()
 	byDefault, noSecondTry := defaultLimits, defaultLimits
 	noSecondTry.HoldPeriod = 0
@@ -92,7 +92,7 @@ func TestObserved(t *testing.T) {
 		},
 		"unlocked, and the hold never ends": {wasLocked(accounttest.EngineRefused), accounttest.Counted(0), noSecondTry, hour, "", false, false, true},
 		"unlocked: people's charges drop as well": {
-			wasLocked(accounttest.PersonRefused, accounttest.EngineRefused), accounttest.Counted(0), byDefault, hour, "",
+			wasLocked(accounttest.OperatorRefused, accounttest.EngineRefused), accounttest.Counted(0), byDefault, hour, "",
 			false, false, true,
 		},
 		"it does not say whether it is locked": {wasLocked(accounttest.EngineRefused), lockUnknown, byDefault, dayLater, "a", true, false, false},

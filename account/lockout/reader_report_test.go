@@ -8,7 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account/lockout"
 )
 
-func TestReported(t *testing.T) {
+func TestWithReaderReport(t *testing.T) {
 	t.Parallel()
 	two := lockout.Ledger{ReaderFailures: 2}
 	test := lockout.Report{FailedLogins: 3, PasswordTestRefused: true}
@@ -38,7 +38,7 @@ func TestReported(t *testing.T) {
 func TestAllowAfterReadersFailed(t *testing.T) {
 	t.Parallel()
 	now := accounttest.Start.Add(48 * time.Hour) // after any ordinary hold
-	five := accounttest.Spent(accounttest.EngineRefused, accounttest.PersonRefused)
+	five := accounttest.Spent(accounttest.EngineRefused, accounttest.OperatorRefused)
 	counted := accounttest.HeldOnce
 	counted.DirectoryCountedRefusal = true
 	released := five
@@ -71,7 +71,7 @@ func TestAllowAfterReadersFailed(t *testing.T) {
 func TestReleaseKeepsTheLastAttempt(t *testing.T) {
 	t.Parallel()
 	now := accounttest.Start.Add(48 * time.Hour)
-	five := accounttest.Spent(accounttest.EngineUnanswered, accounttest.PersonRefused)
+	five := accounttest.Spent(accounttest.EngineUnanswered, accounttest.OperatorRefused)
 
 	for name, tt := range map[string]struct {
 		ledger  lockout.Ledger

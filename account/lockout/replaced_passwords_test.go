@@ -51,7 +51,7 @@ func TestReplacedOnKnowsRotatedPasswords(t *testing.T) {
 }
 
 // AfterCountReset drops an operator's failed logins, except those that still count against operator_login_budget.
-func TestCountReset(t *testing.T) {
+func TestAfterCountReset(t *testing.T) {
 	t.Parallel()
 	p := defaultLimits
 	refused := lockout.Charge{By: lockout.ByOperator, State: lockout.ChargeRefused}

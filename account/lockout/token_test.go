@@ -29,7 +29,7 @@ func TestAllowToken(t *testing.T) {
 	counted := func(l lockout.Ledger, failures int) lockout.Ledger {
 		return accounttest.See(l, accounttest.Counted(failures), now)
 	}
-	passwords := accounttest.Spent(slices.Repeat([]lockout.Charge{accounttest.PersonRefused}, 4)...)
+	passwords := accounttest.Spent(slices.Repeat([]lockout.Charge{accounttest.OperatorRefused}, 4)...)
 
 	for name, tt := range map[string]struct {
 		ledger lockout.Ledger

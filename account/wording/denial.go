@@ -9,9 +9,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
-// stopPasswordSendersClause is the step before an unlock. It names only the applications that send the password, because those that read
+// stopSendersClause is the step before an unlock. It names only the applications that send the password, because those that read
 // tokens cause no lock and can keep running.
-const stopPasswordSendersClause = "stop all applications that send its password"
+const stopSendersClause = "stop all applications that send its password"
 
 // DenialText says why the guard does not allow a login, and what to do in Oracle. It contains no command, so it can be stored.
 func DenialText(d lockout.Decision) string {
@@ -29,10 +29,10 @@ func DenialText(d lockout.Decision) string {
 	case lockout.DenyPasswordRefused:
 		return fmt.Sprintf("Oracle rejected this password before, so it is held until %s: write the right one", clock.Stamp(d.Until))
 	case lockout.DenyLocked:
-		return "the directory shows that the account is locked: " + stopPasswordSendersClause + ", and unlock it in Fusion or in the identity " +
+		return "the directory shows that the account is locked: " + stopSendersClause + ", and unlock it in Fusion or in the identity " +
 			"domain, after which Oracle can reject the right password for about an hour"
 	case lockout.DenyLastAttempt:
-		return "the directory shows that one more failed login locks the account: " + stopPasswordSendersClause + ", then " + resetCountClause
+		return "the directory shows that one more failed login locks the account: " + stopSendersClause + ", then " + resetCountClause
 	case lockout.DenyAccountUnable:
 		return "the directory shows a reason why the login would fail"
 	case lockout.DenyUnlockedWaiting:
@@ -46,7 +46,7 @@ func DenialText(d lockout.Decision) string {
 		return fmt.Sprintf("a rotation is running, and the engine finds out which password is valid after %s", clock.Stamp(d.Until))
 	case lockout.DenyRefusedInARow:
 		return fmt.Sprintf("the last %d logins failed or got no response, and about five lock an account; "+
-			"%s, then %s, so that Oracle counts from 0 again%s", lockout.MaxInARow, stopPasswordSendersClause, resetCountClause, operatorBudgetWaitClause(d))
+			"%s, then %s, so that Oracle counts from 0 again%s", lockout.MaxInARow, stopSendersClause, resetCountClause, operatorBudgetWaitClause(d))
 	case lockout.DenyPasswordReplaced:
 		return fmt.Sprintf("a rotation replaced this password on %s, and another one has worked since", clock.Stamp(d.PasswordReplacedAt))
 	case lockout.DenyOperatorBudget:
@@ -149,7 +149,7 @@ func ResetFirstAdvice(s account.Snapshot, d lockout.Decision) string {
 	return fmt.Sprintf("after the failed logins of applications, one more may lock each account. If the pod had an outage that is over, "+
 		"reset Oracle's count only for %s (user %s): %s, then %s%s, and run `%s`. When that user has logged in, repeat this command "+
 		"without count_reset. If the pod had no outage, follow the status of each, as with `%s`",
-		s.Integration.Name, s.Integration.Username, stopPasswordSendersClause, resetCountClause, operatorBudgetWaitClause(d),
+		s.Integration.Name, s.Integration.Username, stopSendersClause, resetCountClause, operatorBudgetWaitClause(d),
 		targetOf(s).releaseWithCountReset().command, s.Mount.Read("status/"+s.Integration.Name))
 }
 

@@ -251,7 +251,7 @@ func TestDeniedAddressesTheAccount(t *testing.T) {
 }
 
 // Every denial has a message that names a remedy.
-func TestDenied(t *testing.T) {
+func TestDenialText(t *testing.T) {
 	t.Parallel()
 	until := accounttest.Start.Add(time.Hour)
 	for denial, says := range map[lockout.Denial]string{

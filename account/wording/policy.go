@@ -106,15 +106,15 @@ func LifetimeOverrideWarning(s account.Snapshot, now time.Time) string {
 		return ""
 	}
 
-	warning := singleAccountLifetimeWarning(s, now)
+	warning := accountLifetimeWarning(s, now)
 	if warning == "" && s.Standby != nil {
 		return LifetimeOverrideWarning(*s.Standby, now)
 	}
 	return warning
 }
 
-// singleAccountLifetimeWarning returns the warning of LifetimeOverrideWarning for the account of s alone, and ignores its standby.
-func singleAccountLifetimeWarning(s account.Snapshot, now time.Time) string {
+// accountLifetimeWarning returns the warning of LifetimeOverrideWarning for the account of s alone, and ignores its standby.
+func accountLifetimeWarning(s account.Snapshot, now time.Time) string {
 	p := s.Policy
 	rules := s.ExpiryAndLockRules()
 

@@ -11,7 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-func TestPolicyWarning(t *testing.T) {
+func TestUnreadDomainPolicyWarning(t *testing.T) {
 	t.Parallel()
 	read := accounttest.WithView(accounttest.Counted(0))
 	tests := map[string]struct {
@@ -39,7 +39,7 @@ func TestPolicyWarning(t *testing.T) {
 	}
 }
 
-func TestLifetimeWarning(t *testing.T) {
+func TestLifetimeOverrideWarning(t *testing.T) {
 	t.Parallel()
 	const day = account.Day
 	lives := func(age time.Duration) accounttest.Change {

@@ -8,7 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-func TestShortModuleFaults(t *testing.T) {
+func TestTransientFaultIntegrations(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2027, 2, 26, 23, 58, 0, 0, time.UTC)
 	ago := func(minutes int) *time.Time { return new(now.Add(-time.Duration(minutes) * time.Minute)) }

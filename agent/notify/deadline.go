@@ -46,7 +46,7 @@ func (f *Findings) addDeadline(mount estate.Mount, now time.Time) {
 					Name:            s.Name,
 					State:           string(s.State),
 					Reason:          string(s.Reason),
-					IntegrationInfo: aboutOf(s),
+					IntegrationInfo: integrationInfoOf(s),
 				},
 			})
 		}
@@ -74,7 +74,7 @@ func (f *Findings) addDeadline(mount estate.Mount, now time.Time) {
 // the e-mail subject stays the same when the members change.
 func (i Incident) withDeadlineMembers(members []Member) Incident {
 	i.Members = members
-	i.About = receiver.IntegrationInfo{Owner: sharedAbout(members).Owner}
+	i.About = receiver.IntegrationInfo{Owner: sharedIntegrationInfo(members).Owner}
 	return i
 }
 

@@ -261,7 +261,7 @@ func (p *planner) groupReminderOf(passwords []ExpiringPassword) receiver.Message
 		Since:           p.now,
 		Mount:           first.Mount,
 		ServerURL:       first.URL,
-		IntegrationInfo: sharedAbout(members),
+		IntegrationInfo: sharedIntegrationInfo(members),
 		Expiry:          &first.ExpiresAt,
 		ExpiryMisleads:  first.ExpiresByPolicyOnly,
 		ExpiryAssumed:   slices.ContainsFunc(passwords, func(e ExpiringPassword) bool { return e.ExpiryAssumed }),

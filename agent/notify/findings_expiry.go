@@ -37,7 +37,7 @@ func (f *Findings) addExpiry(key string, s estate.Status, now time.Time) (critic
 		Mount:               s.Mount,
 		Name:                s.Name,
 		URL:                 s.ServerURL,
-		About:               aboutOf(s),
+		About:               integrationInfoOf(s),
 	}
 	due.Text, due.Action = expiryAdvice(s, now)
 	critical = s.ExpiryUrgent(now)

@@ -89,7 +89,7 @@ func incidentOf(key string, status estate.Status, now time.Time) Incident {
 		Mount:                     status.Mount,
 		Name:                      status.Name,
 		URL:                       status.ServerURL,
-		About:                     aboutOf(status),
+		About:                     integrationInfoOf(status),
 		Expiry:                    status.Expiry,
 		Symptom:                   status.Symptom(),
 		Groupable:                 true,
@@ -117,7 +117,7 @@ func hostIncidentOf(key string, status estate.Status, now time.Time) Incident {
 	return incident
 }
 
-func aboutOf(status estate.Status) receiver.IntegrationInfo {
+func integrationInfoOf(status estate.Status) receiver.IntegrationInfo {
 	return receiver.IntegrationInfo{Username: status.Username, Owner: status.Owner, Description: status.Description}
 }
 

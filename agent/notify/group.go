@@ -206,7 +206,7 @@ func (p *planner) withMembers(i Incident, members []Incident) Incident {
 		}
 	}
 
-	i.About = sharedAbout(i.Members)
+	i.About = sharedIntegrationInfo(i.Members)
 	if p.causeOf(members[0]) != nil { // others can join, so the e-mail subject must not name a sole member's user
 		i.About = receiver.IntegrationInfo{Owner: i.About.Owner}
 	}

@@ -63,8 +63,8 @@ func listedMembers(members []Member) (listed []receiver.GroupMember) {
 	return listed
 }
 
-// sharedAbout returns the About of a group. Owner is set if all members have the same owner, the others only for a single member.
-func sharedAbout(members []Member) receiver.IntegrationInfo {
+// sharedIntegrationInfo returns the About of a group. Owner is set if all members have the same owner, the others only for a single member.
+func sharedIntegrationInfo(members []Member) receiver.IntegrationInfo {
 	switch {
 	case len(members) == 1:
 		return members[0].IntegrationInfo

@@ -96,7 +96,7 @@ func (p *planner) outage(key string, host Host, members []Incident) Incident {
 		URL:      worst.URL,
 		Members:  membersOf(members),
 	}
-	outage.About = sharedAbout(outage.Members)
+	outage.About = sharedIntegrationInfo(outage.Members)
 	outage.Action = sharedAction(outage.Members)
 
 	// The reason and the times come from the members that are known to be unreachable. If their reasons differ, the outage has none.

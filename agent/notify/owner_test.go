@@ -39,7 +39,7 @@ func TestEveryMessageNamesTheOwner(t *testing.T) {
 }
 
 // The fields come from the type, so the test covers a new one as soon as it is declared.
-func TestMessageHasEveryFieldOfAbout(t *testing.T) {
+func TestMessageHasEveryInfoField(t *testing.T) {
 	t.Parallel()
 	status := integration("gl", account.StateLocked, 1)
 	for field := range reflect.TypeFor[receiver.IntegrationInfo]().Fields() {

@@ -37,7 +37,7 @@ func (f *Findings) addRoleChange(status estate.Status, now time.Time) {
 	hash := sha256.Sum256(fmt.Append(nil, change.Account, change.Added, change.Removed))
 	event := fmt.Sprintf("%d-%.4x", change.Time.Unix(), hash)
 
-	about := aboutOf(status)
+	about := integrationInfoOf(status)
 	about.Username = change.Account // it may be the standby
 	f.RoleChanges = append(f.RoleChanges, Incident{
 		Key:      keyOf("roles", status.Mount, status.Name, event),

@@ -59,7 +59,7 @@ func Rotate(ctx context.Context, e Engine, name IntegrationRef, report func(Rota
 			phase = s.RotationPhase
 			report(RotationProgress{Phase: phase})
 		}
-		return !awaitsPerson(s)
+		return !awaitsOperator(s)
 	}
 
 	// Keep polling through an outage or a failover of Vault.
@@ -71,8 +71,8 @@ func Rotate(ctx context.Context, e Engine, name IntegrationRef, report func(Rota
 	}, err
 }
 
-// awaitsPerson reports whether the login that would verify the new password has to wait for an unlock or a release.
-func awaitsPerson(s estate.Status) bool {
+// awaitsOperator reports whether the login that would verify the new password has to wait for an unlock or a release.
+func awaitsOperator(s estate.Status) bool {
 	rotating := cmp.Or(s.Standby, &s)
 	return s.RotationPhase == account.PhaseUnverified && rotating.Held && (rotating.HeldUntil == nil || rotating.State == account.StateLocked)
 }

@@ -17,7 +17,7 @@ import (
 func markedWith(mark string) receiver.Message {
 	m := locked()
 	m.Namespace = "finance"
-	m.IntegrationInfo = filledAbout(func(field string) string { return mark + "value-of-" + field + mark })
+	m.IntegrationInfo = filledInfo(func(field string) string { return mark + "value-of-" + field + mark })
 	return m
 }
 
@@ -37,10 +37,10 @@ func deliveredBodies(t *testing.T, m receiver.Message) map[config.ReceiverType]s
 	return bodies
 }
 
-func TestEveryFieldOfAboutReachesEveryReceiver(t *testing.T) {
+func TestEveryInfoFieldReachesEveryReceiver(t *testing.T) {
 	t.Parallel()
 	for kind, body := range deliveredBodies(t, markedWith("")) {
-		for _, field := range aboutFields() {
+		for _, field := range infoFields() {
 			if !strings.Contains(body, "value-of-"+field) {
 				t.Errorf("%s does not get About.%s: add it to Message.facts", kind, field)
 			}
@@ -48,7 +48,7 @@ func TestEveryFieldOfAboutReachesEveryReceiver(t *testing.T) {
 	}
 }
 
-func TestEveryFieldOfAboutIsSanitized(t *testing.T) {
+func TestEveryInfoFieldIsSanitized(t *testing.T) {
 	t.Parallel()
 	m := markedWith("\u202e")
 	m.GroupMembers = []receiver.GroupMember{{Name: "gl", State: "locked", Reason: "account_locked", IntegrationInfo: m.IntegrationInfo}}
@@ -56,7 +56,7 @@ func TestEveryFieldOfAboutIsSanitized(t *testing.T) {
 
 	clean := receiver.Sanitized(m)
 	for where, about := range map[string]receiver.IntegrationInfo{"the message": clean.IntegrationInfo, "a member": clean.GroupMembers[0].IntegrationInfo} {
-		for _, field := range aboutFields() {
+		for _, field := range infoFields() {
 			got := reflect.ValueOf(about).FieldByName(field).String()
 			if want := "\uFFFDvalue-of-" + field + "\uFFFD"; got != want {
 				t.Errorf("About.%s of %s is %+q, want %+q: clean it in About.sanitized", field, where, got, want)
@@ -86,11 +86,11 @@ func chatTypes() []config.ReceiverType {
 	return slices.DeleteFunc(config.ReceiverTypes(), func(kind config.ReceiverType) bool { return plainElements[kind] == noMarkup })
 }
 
-func TestNoFieldOfAboutArrivesAsMarkup(t *testing.T) {
+func TestNoInfoFieldArrivesAsMarkup(t *testing.T) {
 	t.Parallel()
 	m := markedWith("*")
 	m.MemberCount = 1
-	m.GroupMembers = []receiver.GroupMember{{Name: "gl", IntegrationInfo: filledAbout(func(field string) string { return "_value-of-" + field + "_" })}}
+	m.GroupMembers = []receiver.GroupMember{{Name: "gl", IntegrationInfo: filledInfo(func(field string) string { return "_value-of-" + field + "_" })}}
 	bodies := deliveredBodies(t, m)
 
 	for _, kind := range chatTypes() {

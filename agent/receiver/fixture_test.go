@@ -97,17 +97,17 @@ func locked() receiver.Message {
 	}
 }
 
-// aboutFields returns the names of the fields of IntegrationInfo.
-func aboutFields() (names []string) {
+// infoFields returns the names of the fields of IntegrationInfo.
+func infoFields() (names []string) {
 	for field := range reflect.TypeFor[receiver.IntegrationInfo]().Fields() {
 		names = append(names, field.Name)
 	}
 	return names
 }
 
-// filledAbout returns an IntegrationInfo in which every field holds the text for its name. It panics for a field that is not text.
-func filledAbout(textFor func(field string) string) (about receiver.IntegrationInfo) {
-	for _, field := range aboutFields() {
+// filledInfo returns an IntegrationInfo in which every field holds the text for its name. It panics for a field that is not text.
+func filledInfo(textFor func(field string) string) (about receiver.IntegrationInfo) {
+	for _, field := range infoFields() {
 		reflect.ValueOf(&about).Elem().FieldByName(field).SetString(textFor(field))
 	}
 	return about
@@ -136,7 +136,7 @@ const hostile = "<!channel> <b>x</b> &amp; [click](https://evil.example) {{DATE(
 func hostileMessage(times int) receiver.Message {
 	text := strings.Repeat(hostile+" ", times)
 	m := group(60)
-	m.IntegrationInfo = filledAbout(func(string) string { return text })
+	m.IntegrationInfo = filledInfo(func(string) string { return text })
 	for i := range m.GroupMembers {
 		m.GroupMembers[i] = receiver.GroupMember{Name: text, State: text, Reason: text, RepairCommand: text, IntegrationInfo: m.IntegrationInfo}
 	}

@@ -14,7 +14,7 @@ import (
 )
 
 // RefusedError is the error for an HTTP response other than 2xx, or for a mail server's refusal of a step such as the login.
-type RefusedError struct { //nolint:errname // the name already says that it is an error
+type RefusedError struct {
 	// Permanent means that retries fail until an operator corrects the configuration.
 	Permanent bool
 	// RecipientsDeferred means that a mail server refused recipients with a temporary error. With greylisting, that error ends after some

@@ -323,7 +323,7 @@ func (s *Store) auditIDs(ctx context.Context, q AuditQuery) (ids []string, err e
 
 // auditCutoff returns the start of the oldest day whose events are kept.
 func (s *Store) auditCutoff() time.Time {
-	return clock.Now().Add(-s.cache.Settings().Retention()).Truncate(account.Day)
+	return clock.Now().Add(-s.cache.Config().Retention()).Truncate(account.Day)
 }
 
 // advanceAuditStart updates and returns the time since which the audit record is complete. Initially that is when auditing began on the

@@ -132,7 +132,7 @@ func (c *Cache) SnapshotOfAccount(user account.ID) (account.Snapshot, bool) {
 	defer c.mu.RUnlock()
 	name := c.owners[user]
 	if k, found := c.integrations[name]; found {
-		for _, s := range c.snapshotWithoutViolations(name, &k).Accounts() {
+		for _, s := range c.unvalidatedSnapshot(name, &k).Accounts() {
 			if s.Integration.Account() == user {
 				return s, true
 			}
@@ -151,7 +151,7 @@ func (c *Cache) Integration(name string) (CachedIntegration, bool) {
 
 // snapshotOf combines an integration with its policy, ledgers and references. The caller must hold c.mu.
 func (c *Cache) snapshotOf(name string, k CachedIntegration) account.Snapshot {
-	snapshot := c.snapshotWithoutViolations(name, &k)
+	snapshot := c.unvalidatedSnapshot(name, &k)
 	snapshot.ValidationMessages = ruleViolationMessages(c, name, k.Entry)
 	snapshot.StorageFailing = c.writeFailing || c.recordWriteFailed[name]
 	if directory := c.directories[k.Entry.Directory].Entry; directory.Kind == oracle.FusionDirectory {
@@ -235,8 +235,8 @@ func (c *Cache) EntryOf(name string) (IntegrationEntry, bool) {
 	return k.Entry, found
 }
 
-// Settings returns the settings of the mount.
-func (c *Cache) Settings() Config {
+// Config returns the settings of the mount.
+func (c *Cache) Config() Config {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	return c.config
@@ -321,9 +321,9 @@ func (c *Cache) NamesWithToken() []string {
 	return c.NamesWith(IntegrationEntry.HasTokens)
 }
 
-// snapshotWithoutViolations combines an integration with its policy, ledgers and references. Unlike snapshotOf, it omits
+// unvalidatedSnapshot combines an integration with its policy, ledgers and references. Unlike snapshotOf, it omits
 // ValidationMessages, StorageFailing, DirectoryPassword and Usage, which are needed only to judge the state.
-func (c *Cache) snapshotWithoutViolations(name string, k *CachedIntegration) account.Snapshot {
+func (c *Cache) unvalidatedSnapshot(name string, k *CachedIntegration) account.Snapshot {
 	snapshot := c.singleAccountSnapshot(k.Entry.ToAccount(name), k.Entry, k.Record)
 	if k.Entry.Standby != nil {
 		snapshot.Standby = new(c.singleAccountSnapshot(k.Entry.standbyToAccount(name), k.Entry, k.standby()))
@@ -343,7 +343,7 @@ func (c *Cache) PodEndpoint(entry IntegrationEntry) oracle.Endpoint {
 	return oracle.Endpoint{
 		ServerURL:     entry.ServerURL,
 		CACert:        entry.CACert,
-		AllowedHosts:  c.Settings().AllowedHosts,
+		AllowedHosts:  c.Config().AllowedHosts,
 		Timeout:       entry.Timeout,
 		RetryAttempts: entry.RetryAttempts,
 	}

@@ -30,7 +30,7 @@ func (c *Cache) markRefsChanged(refs []Reference) []Reference {
 	return refs
 }
 
-func setSettings(settings Config) cacheEdit {
+func setConfig(settings Config) cacheEdit {
 	return func(c *Cache) []Reference {
 		c.config = settings
 		return c.markRefsChanged(c.findLocked(func(Entry) bool { return true }))

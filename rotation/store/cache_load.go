@@ -98,7 +98,7 @@ func (c *Cache) SnapshotWithoutFullLoad(ctx context.Context, name string, entry 
 	}
 	source.mu.RLock()
 	defer source.mu.RUnlock()
-	return source.snapshotWithoutViolations(name, &CachedIntegration{Entry: entry}), err
+	return source.unvalidatedSnapshot(name, &CachedIntegration{Entry: entry}), err
 }
 
 // RecordOf returns the record of an integration's current account. If the cache is outdated, RecordOf reads only that record.
@@ -130,7 +130,7 @@ func (c *Cache) loadReferences(ctx context.Context, entry IntegrationEntry) erro
 
 func emptyMount() mountData {
 	return mountData{
-		config:                  DefaultSettings(),
+		config:                  DefaultConfig(),
 		policies:                map[string]account.Policy{},
 		integrations:            map[string]CachedIntegration{},
 		directories:             map[string]CachedDirectory{},
@@ -339,7 +339,7 @@ func (c *Cache) readKey(ctx context.Context, key string) (cacheEdit, error) {
 	}
 
 	// Any key without one of the prefixes above is configKey, which holds the mount's settings.
-	settings := DefaultSettings()
+	settings := DefaultConfig()
 	_, err := c.disk.get(ctx, configKey, &settings)
-	return setSettings(settings), err
+	return setConfig(settings), err
 }

@@ -149,7 +149,7 @@ func (c *Cache) DirectoryLogin(d DirectoryEntry) oracle.Directory {
 		Endpoint: oracle.Endpoint{
 			ServerURL:     d.URL,
 			CACert:        d.CACert,
-			AllowedHosts:  c.Settings().AllowedHosts,
+			AllowedHosts:  c.Config().AllowedHosts,
 			Timeout:       d.Timeout,
 			RetryAttempts: directoryRetries,
 			PingUsesSCIM:  d.Kind == oracle.FusionDirectory,
@@ -287,7 +287,7 @@ func (s *Store) markDirectoryVerified(ctx context.Context, tx *EntryWriter, load
 func (c *Cache) DirectoryStatus(mount, name string, k CachedDirectory, now time.Time) wording.DirectoryStatus {
 	d := k.Entry.ToAccount(name)
 	policy := c.DirectoryPolicy(k.Entry)
-	end := c.Settings().PasswordsEnd()
+	end := c.Config().PasswordsEnd()
 	d.Mount = shell.Mount(mount)
 	d.PasswordExpiry = policy.ExpiryTimes(k.Entry.EffectivePasswordSetTime())
 	expired := !d.PasswordExpiry.Expiry.IsZero() && !now.Before(d.PasswordExpiry.Expiry)
@@ -352,7 +352,7 @@ func (c *Cache) DirectorySnapshot(name string, k CachedDirectory) account.Snapsh
 		},
 		Policy:      c.DirectoryPolicy(entry),
 		Ledger:      c.LedgerOf(entry.Account()),
-		HostAllowed: oracle.HostAllowed(c.Settings().AllowedHosts, entry.URL),
+		HostAllowed: oracle.HostAllowed(c.Config().AllowedHosts, entry.URL),
 	}
 }
 

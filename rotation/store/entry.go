@@ -17,7 +17,7 @@ const (
 	KindDirectory   Kind = directoryPrefix
 	KindSigner      Kind = signerPrefix
 	KindPolicy      Kind = policyPrefix
-	kindSettings    Kind = configKey
+	kindConfig      Kind = configKey
 	kindMove        Kind = movePrefix
 	kindClient      Kind = "client/" // an OAuth client; such a reference only names a lock, and nothing is stored under it
 )
@@ -36,7 +36,7 @@ func (k Kind) newEntry() versioned {
 	case kindMove:
 		return &MoveApproval{}
 	default:
-		return new(DefaultSettings())
+		return new(DefaultConfig())
 	}
 }
 

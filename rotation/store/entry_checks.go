@@ -71,7 +71,7 @@ func matchedLogins(old, next Entry) iter.Seq2[LoginWithFieldNames, LoginWithFiel
 
 // CheckEntry returns an error if the entry's host is not allowed, or if it names an entry that does not exist.
 func CheckEntry(c *Cache, entry Entry) error {
-	hosts := c.Settings().AllowedHosts
+	hosts := c.Config().AllowedHosts
 	if disallowed := disallowedEndpoints(hosts, entry); len(disallowed) > 0 {
 		return NewHostNotAllowedError(hosts, disallowed[0].URLFieldName, disallowed[0].URL)
 	}
@@ -114,7 +114,7 @@ func CheckUnreferenced(c *Cache, ref Reference) error {
 // EntriesOnDisallowedHosts returns the names of the entries whose hosts are not in allowed_hosts, and those hosts. The keys of names are
 // kinds of entry, such as "signers".
 func (c *Cache) EntriesOnDisallowedHosts() (names map[string][]string, hosts []string) {
-	allowed := c.Settings().AllowedHosts
+	allowed := c.Config().AllowedHosts
 	refs := c.Find(func(entry Entry) bool {
 		addresses := disallowedEndpoints(allowed, entry)
 		for _, address := range addresses {
@@ -176,7 +176,7 @@ func existsLocked(c *Cache, ref Reference) (found bool) {
 		_, found = c.directories[ref.Name]
 	case KindSigner:
 		_, found = c.signers[ref.Name]
-	case KindIntegration, kindSettings, kindMove, kindClient: // no entry refers to these
+	case KindIntegration, kindConfig, kindMove, kindClient: // no entry refers to these
 	}
 	return found
 }

@@ -143,9 +143,9 @@ func (tx *EntryWriter) saveFormerMoveTarget(ctx context.Context, name string) er
 type FormerMoveTargetDiff struct {
 	// URLOrCADiffers is true if an earlier approval had another new URL or CA certificate.
 	URLOrCADiffers bool
-	// OnlyCADiffers is true if the move sets a CA certificate, and an earlier approval had the same new URL without that certificate. The
+	// SameURLLackedCA is true if the move sets a CA certificate, and an earlier approval had the same new URL without that certificate. The
 	// URL alone then does not show which approval an operator has reviewed.
-	OnlyCADiffers bool
+	SameURLLackedCA bool
 }
 
 // DiffFormerMoveTargets compares the new URL and CA certificate of a move with those of earlier approvals with the same name.
@@ -157,7 +157,7 @@ func (s *Store) DiffFormerMoveTargets(ctx context.Context, move MoveApproval) (c
 		changes.URLOrCADiffers = changes.URLOrCADiffers || otherCA || former.NewServerURL != move.To
 		sameURL := cmp.Or(former.NewServerURL, move.To) == move.To
 		if sameURL && otherCA && addsTrust {
-			changes.OnlyCADiffers = true
+			changes.SameURLLackedCA = true
 		}
 	}
 

@@ -137,7 +137,7 @@ func (tx *EntryWriter) put(ctx context.Context, ref Reference, value versioned, 
 	}
 
 	// The settings and the default policy exist before their first write, so the audit records that write as a change, not a creation.
-	existed := found || ref.Kind == kindSettings || ref == PolicyRef(DefaultPolicyName)
+	existed := found || ref.Kind == kindConfig || ref == PolicyRef(DefaultPolicyName)
 	if err := tx.writeAudited(ctx, ref, old, value, changeEvents(old, value, existed)...); err != nil {
 		return err
 	}
@@ -216,8 +216,8 @@ func (tx *EntryWriter) Delete(ctx context.Context, ref Reference) error {
 		edit = setSigner(name, nil)
 	case KindPolicy:
 		edit = setPolicy(name, nil, false)
-	case kindSettings:
-		edit = setSettings(DefaultSettings())
+	case kindConfig:
+		edit = setConfig(DefaultConfig())
 	case kindMove, kindClient:
 		edit = noEdit
 	}

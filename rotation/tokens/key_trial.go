@@ -201,7 +201,7 @@ func (m *Manager) signerEndpoint(s store.SignerEntry) oracle.Endpoint {
 	return oracle.Endpoint{
 		ServerURL:    s.Signer.URL,
 		CACert:       s.CACert,
-		AllowedHosts: m.cache.Settings().AllowedHosts,
+		AllowedHosts: m.cache.Config().AllowedHosts,
 		Timeout:      s.Timeout,
 	}
 }

@@ -17,8 +17,8 @@ const (
 	defaultMaxChecksPerHost = 4
 )
 
-// DefaultSettings returns the settings of a new mount.
-func DefaultSettings() Config {
+// DefaultConfig returns the settings of a new mount.
+func DefaultConfig() Config {
 	return Config{
 		AllowedHosts:     []string{"*.oraclecloud.com"},
 		MaxChecks:        defaultMaxChecks,
@@ -59,17 +59,17 @@ func (s Config) LookupEvery() time.Duration {
 	return *s.LookupPeriod
 }
 
-// ResetSettings restores the default settings. It works even if the stored settings are damaged and the mount cannot load.
-func (s *Store) ResetSettings(ctx context.Context) error {
+// ResetConfig restores the default settings. It works even if the stored settings are damaged and the mount cannot load.
+func (s *Store) ResetConfig(ctx context.Context) error {
 	if _, err := s.disk.get(ctx, configKey, &Config{}); errors.Is(err, ErrDamaged) {
-		ref := Reference{Kind: kindSettings}
+		ref := Reference{Kind: kindConfig}
 		if err := s.Update(ctx, ref, func(tx *EntryWriter) error { return tx.Delete(ctx, ref) }); err != nil {
 			return err
 		}
 	}
 
-	return s.ChangeSettings(ctx, func(old Config) (Config, error) {
-		settings := DefaultSettings()
+	return s.ChangeConfig(ctx, func(old Config) (Config, error) {
+		settings := DefaultConfig()
 		if old.AuditRetention > DefaultAuditRetention { // shortening the retention would delete audit events
 			settings.AuditRetention = old.AuditRetention
 		}
@@ -105,20 +105,20 @@ func (c *Cache) PolicyNames() []string {
 	return names
 }
 
-// ChangeSettings applies change to the settings and stores the result.
-func (s *Store) ChangeSettings(ctx context.Context, change func(Config) (Config, error)) error {
+// ChangeConfig applies change to the settings and stores the result.
+func (s *Store) ChangeConfig(ctx context.Context, change func(Config) (Config, error)) error {
 	if err := s.cache.Load(ctx); err != nil {
 		return err
 	}
 
-	ref := Reference{Kind: kindSettings}
+	ref := Reference{Kind: kindConfig}
 	return s.Update(ctx, ref, func(tx *EntryWriter) error {
-		settings, err := change(s.cache.Settings())
+		settings, err := change(s.cache.Config())
 		if err != nil {
 			return err
 		}
 		settings.Modified = clock.Now()
-		return tx.put(ctx, ref, &settings, setSettings(settings))
+		return tx.put(ctx, ref, &settings, setConfig(settings))
 	})
 }
 
