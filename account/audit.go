@@ -46,12 +46,12 @@ type AuditEvent struct {
 	Time              time.Time          `json:"time"`
 	Kind              AuditKind          `json:"kind"`
 	EntryType         string             `json:"entry_type"`
-	Name              string             `json:"name"`
+	EntryName         string             `json:"name"`
 	Actor             string             `json:"actor"`
-	Entity            Entity             `json:"entity,omitzero"`
+	ActorEntity       Entity             `json:"entity,omitzero"`
 	Result            AuditResult        `json:"result,omitempty"`
 	Reason            RotationFailure    `json:"reason,omitempty"`
-	Account           string             `json:"account,omitempty"`
+	Username          string             `json:"account,omitempty"`
 	ServerURL         string             `json:"server_url,omitempty"`
 	CredentialVersion int                `json:"credential_version,omitempty"`
 	CertificateAlias  string             `json:"alias,omitempty"`  // the alias of a signer's certificate
@@ -93,9 +93,9 @@ type PasswordAuditFacts struct {
 
 // A RotationSchedule holds the fields of a policy that schedule rotations, in the units of the API.
 type RotationSchedule struct {
-	Period int64  `json:"rotation_period,omitempty"` // in seconds
-	Cron   string `json:"rotation_schedule,omitempty"`
-	Window int64  `json:"rotation_window,omitempty"` // in seconds
+	PeriodSeconds int64  `json:"rotation_period,omitempty"` // in seconds
+	Cron          string `json:"rotation_schedule,omitempty"`
+	WindowSeconds int64  `json:"rotation_window,omitempty"` // in seconds
 }
 
 // AuditFacts returns PasswordAuditFacts with only the policy's name, maximum ages and rotation schedule set.
@@ -139,25 +139,25 @@ func RotationResult(before, after Credential, side Side, failed bool) (result Au
 
 // A RolesChange is a difference between two observations of a user's roles in Oracle.
 type RolesChange struct {
-	Time    time.Time `json:"time"`
-	Account string    `json:"account"`
-	Added   []string  `json:"added,omitempty"`
-	Removed []string  `json:"removed,omitempty"`
+	Time     time.Time `json:"time"`
+	Username string    `json:"account"`
+	Added    []string  `json:"added,omitempty"`
+	Removed  []string  `json:"removed,omitempty"`
 }
 
 // Roles holds the last known roles of an integration's users, and their last change.
 type Roles struct {
-	ByUser     map[ID][]string `json:"by_user,omitempty"`   // the IDs omit the host, so they stay valid if the pod's URL changes
-	Directory  string          `json:"directory,omitempty"` // the ID of the directory that reported the roles
-	LastChange *RolesChange    `json:"last_change,omitempty"`
+	ByUser      map[ID][]string `json:"by_user,omitempty"`   // the IDs omit the host, so they stay valid if the pod's URL changes
+	DirectoryID string          `json:"directory,omitempty"` // the ID of the directory that reported the roles
+	LastChange  *RolesChange    `json:"last_change,omitempty"`
 }
 
 // WithObservation returns r updated with the roles that the directory last reported, and the changes. The first report about a user does not
 // count as a change.
 func (r Roles) WithObservation(s Snapshot, now time.Time) (next Roles, changes []RolesChange) {
 	next.LastChange = r.LastChange
-	next.Directory = cmp.Or(s.Integration.DirectoryID, r.Directory)
-	if next.Directory != r.Directory {
+	next.DirectoryID = cmp.Or(s.Integration.DirectoryID, r.DirectoryID)
+	if next.DirectoryID != r.DirectoryID {
 		r.ByUser = nil // forget the old roles, because the new directory may serve another pod
 	}
 
@@ -174,10 +174,10 @@ func (r Roles) WithObservation(s Snapshot, now time.Time) (next Roles, changes [
 
 		next.set(id, status.Roles)
 		change := RolesChange{
-			Time:    now,
-			Account: user.Integration.Username,
-			Added:   difference(status.Roles, old),
-			Removed: difference(old, status.Roles),
+			Time:     now,
+			Username: user.Integration.Username,
+			Added:    difference(status.Roles, old),
+			Removed:  difference(old, status.Roles),
 		}
 		if known && len(change.Added)+len(change.Removed) > 0 {
 			changes = append(changes, change)

@@ -11,27 +11,27 @@ import (
 // restart. It can only notice that Oracle's first answer after a start contradicts the stored data. This file decides when such a
 // contradiction counts as a gap in the audit record.
 
-// GapReason says how the engine noticed a gap in the audit record.
-type GapReason string
+// AuditGapReason says how the engine noticed a gap in the audit record.
+type AuditGapReason string
 
 // The reasons for a gap.
 const (
-	GapPasswordChanged GapReason = "password_changed" // after a start, the identity domain showed a password date that no event explains
-	GapPasswordRefused GapReason = "password_refused" // after a start, Oracle refused a password that it had accepted before
-	GapKeyRefused      GapReason = "key_refused"      // after a start, the identity domain refused a key that it had accepted before
-	GapEventsMissing   GapReason = "events_missing"   // the export found a credential_version that no event explains
+	GapPasswordChanged AuditGapReason = "password_changed" // after a start, the identity domain showed a password date that no event explains
+	GapPasswordRefused AuditGapReason = "password_refused" // after a start, Oracle refused a password that it had accepted before
+	GapKeyRefused      AuditGapReason = "key_refused"      // after a start, the identity domain refused a key that it had accepted before
+	GapEventsMissing   AuditGapReason = "events_missing"   // the export found a credential_version that no event explains
 )
 
 // An AuditRecordGap is a period for which the audit record may lack events. The zero value means that there is no gap.
 type AuditRecordGap struct {
-	From   time.Time `json:"from"`
-	To     time.Time `json:"to"`
-	Reason GapReason `json:"reason"`
+	From   time.Time      `json:"from"`
+	To     time.Time      `json:"to"`
+	Reason AuditGapReason `json:"reason"`
 }
 
 // auditGapBeforeStart returns the gap from agreed, when the stored data last matched Oracle, to started, when the engine started. It returns
 // no gap if agreed is zero or not before started.
-func auditGapBeforeStart(started, agreed time.Time, reason GapReason) AuditRecordGap {
+func auditGapBeforeStart(started, agreed time.Time, reason AuditGapReason) AuditRecordGap {
 	if agreed.IsZero() || !agreed.Before(started) {
 		return AuditRecordGap{}
 	}

@@ -34,7 +34,7 @@ func BenchmarkAdvance(b *testing.B) {
 	snapshot := account.Snapshot{
 		Integration: account.Integration{
 			Name: "gl", ID: "id", ServerURL: "https://pod", Username: "API_GL", CredentialVersion: 1, Modified: accounttest.Start,
-			BecameCurrent: accounttest.Start,
+			CredentialStoredAt: accounttest.Start,
 		},
 		Policy: account.DefaultPolicy(), HostAllowed: true,
 	}

@@ -94,7 +94,7 @@ func TestReplacingPasswordKeepsCandidates(t *testing.T) {
 		c := account.Credential{
 			Current:       account.Passwords{Stored: oldPassword, Previous: secret.New("older"), StoredPasswordWorked: tt.loggedIn, Generated: tt.own},
 			Progress:      account.RotationProgress{Phase: account.PhaseSent, Password: newPassword, SetUnanswered: tt.lost, SendDeadline: now},
-			RotationState: account.RotationState{VerifiedPasswordServerID: "idm"}, PasswordServerID: "idm",
+			RotationState: account.RotationState{VerifiedPasswordSetterID: "idm"}, PasswordSetterID: "idm",
 		}
 
 		p := c.AfterUnverifiedChange(false, now).Current
@@ -151,7 +151,7 @@ func TestRebasedCorrectsFutureTimestamps(t *testing.T) {
 	}{
 		"deadline":          {func(c *account.Credential) *time.Time { return &c.Progress.SendDeadline }, now.Add(account.SetTimeout)},
 		"start":             {func(c *account.Credential) *time.Time { return &c.Progress.Began }, now},
-		"refusal":           {func(c *account.Credential) *time.Time { return &c.Progress.RefusedAt }, now},
+		"refusal":           {func(c *account.Credential) *time.Time { return &c.Progress.NewPasswordRefusedAt }, now},
 		"candidate":         {func(c *account.Credential) *time.Time { return candidate(&c.Current) }, now},
 		"standby candidate": {func(c *account.Credential) *time.Time { return candidate(c.Standby) }, now},
 	}

@@ -37,7 +37,7 @@ func AnswerText(answer oracle.Answer) string {
 // CauseText describes the answer that ended a survey. It names the requested resource if the problem may be specific to it.
 func CauseText(f oracle.SurveyResult) string {
 	answer := f.Cause
-	collection, described := oracle.ReplacePublicProbe(f.CauseProbe)
+	collection, described := oracle.AuthenticatedProbeFor(f.CauseProbe)
 	switch text := AnswerText(answer); {
 	case f.CauseProbe == "" || answer.Delivery == oracle.NotSent:
 		return text

@@ -10,13 +10,13 @@ import (
 
 // A RecordUpdate describes an update to an integration's Record, and the history event that goes with it.
 type RecordUpdate struct {
-	At     time.Time
-	Kind   EventKind
-	Actor  string
-	Entity Entity // set by the store
-	// Result and Account are set for a rotation: how it ended, and whose password it rotated.
-	Result  AuditResult
-	Account string
+	At          time.Time
+	Kind        EventKind
+	Actor       string
+	ActorEntity Entity // set by the store
+	// RotationResult and Account are set for a rotation: how it ended, and whose password it rotated.
+	RotationResult AuditResult
+	Username       string
 	// ForceEvent forces a history event, even if the visible status stays the same.
 	ForceEvent bool
 	// AcceptedAt is the time of a successful login with the stored password, or zero if there was none.
@@ -29,7 +29,7 @@ type RecordUpdate struct {
 func RecordAfterLookup(s Snapshot, verification Verification, now time.Time) Record {
 	r := s.EffectiveRecord()
 	r.ForeignFailures = foreignFailuresIn(verification)
-	r.DirectorySilent = directorySilent(s, verification)
+	r.DirectoryAnswerMissing = directoryAnswerMissing(s, verification)
 	r = r.withoutContradictedLogin(verification.Ledger)
 	if !s.NextCheckSlot(now).After(now) {
 		r = r.withNextCheckSlot(s, now)
@@ -51,7 +51,7 @@ func (r Record) withoutContradictedLogin(l lockout.Ledger) Record {
 // WithCheckDueNow returns s with a check due at once, because a lookup has shown a change. It also ends the wait after a refused token,
 // unless the only change is a higher count of failed logins, which the refused token itself may have caused.
 func WithCheckDueNow(s Snapshot, change LookupChange, now time.Time) Snapshot {
-	if s.TokenRecord().LastLoginResult == LoginRefused && !change.OnlyFailures() {
+	if s.TokenRecord().LastLoginResult == LoginRefused && !change.OnlyMoreFailedLogins() {
 		token := *s.Token
 		token.Record.TokenRetryAt = now
 		s.Token = &token
@@ -76,8 +76,8 @@ func RecordAfterNonCheckLogin(s Snapshot, now time.Time) Record {
 	return r
 }
 
-// directorySilent reports whether the integration has a directory that was skipped or did not answer during this check.
-func directorySilent(s Snapshot, verification Verification) bool {
+// directoryAnswerMissing reports whether the integration has a directory that was skipped or did not answer during this check.
+func directoryAnswerMissing(s Snapshot, verification Verification) bool {
 	return s.Integration.Directory != "" && !verification.DirectoryAnswered
 }
 
@@ -86,7 +86,7 @@ func (r Record) withNextCheckSlot(s Snapshot, now time.Time) Record {
 	r.HadCheckGap = r.hasCheckGap(now)
 	r.SlotComputedAt = now
 	r.CheckScheduleKey = s.Policy.CheckScheduleKey()
-	r.NextCheckSlot = s.Policy.NextSlot(s.Integration.Name, now)
+	r.NextCheckSlot = s.Policy.NextCheckSlot(s.Integration.Name, now)
 	return r
 }
 
@@ -107,7 +107,7 @@ func RecordAfterCheck(s Snapshot, verification Verification, leastPrivilege bool
 	r.LastCheck = now
 	r.FailedAtDomain = false // the record may be from a time when the integration had only tokens
 	r.ForeignFailures = foreignFailuresIn(verification)
-	r.DirectorySilent = directorySilent(s, verification)
+	r.DirectoryAnswerMissing = directoryAnswerMissing(s, verification)
 
 	switch f := verification.Findings; f.Login {
 	case oracle.LoginAccepted:
@@ -116,7 +116,7 @@ func RecordAfterCheck(s Snapshot, verification Verification, leastPrivilege bool
 
 	case oracle.LoginRefused:
 		r = r.withLoginResult(LoginRefused)
-		r.TokenAlsoRefused = s.tokensPointToUser()
+		r.TokenAlsoRefused = s.tokenRefusalMayConcernUser()
 		r.Modules = nil
 		r.ExcessModules = nil
 		r.ExcessProbed = false
@@ -132,7 +132,7 @@ func RecordAfterCheck(s Snapshot, verification Verification, leastPrivilege bool
 func causeOf(f oracle.SurveyResult, selected []oracle.Finding) Reason {
 	switch {
 	case len(selected) == 0:
-		return ReasonOf(f.Cause.Outcome)
+		return UnreachableReasonOf(f.Cause.Outcome)
 	case slices.ContainsFunc(selected, func(m oracle.Finding) bool { return m.Result != oracle.Missing }):
 		return ReasonUnexpectedContent
 	}
@@ -167,10 +167,10 @@ func unverifiedRecord(s Snapshot, now time.Time) Record {
 	r := s.EffectiveRecord()
 	return Record{
 		Subject:          s.Integration.Subject(),
-		Reported:         r.Reported,
+		ReportedState:    r.ReportedState,
 		SlotComputedAt:   now,
 		CheckScheduleKey: s.Policy.CheckScheduleKey(),
-		NextCheckSlot:    s.Policy.NextSlot(s.Integration.Name, now),
+		NextCheckSlot:    s.Policy.NextCheckSlot(s.Integration.Name, now),
 	}
 }
 
@@ -190,11 +190,11 @@ func AfterUnverifiedWrite(before, after Snapshot, newPassword lockout.Fingerprin
 		after.Record = after.EffectiveRecord()
 
 		// A new password does not end an outage of the pod, so keep the failed checks on record.
-		if sameAccount && old.Failures > 0 {
+		if sameAccount && old.InconclusiveCheckCount > 0 {
 			after.Record.LastCheck = old.LastCheck
-			after.Record.Failures = old.Failures
-			after.Record.Cause = old.Cause
-			after.Record.CauseDetail = old.CauseDetail
+			after.Record.InconclusiveCheckCount = old.InconclusiveCheckCount
+			after.Record.FailureReason = old.FailureReason
+			after.Record.FailureDetail = old.FailureDetail
 		}
 
 	case sameAccount && before.Refusal().Refused:

@@ -15,7 +15,7 @@ func TestForeignFailuresAreUnknownWithoutDirectoryAnswer(t *testing.T) {
 	accounttest.WithForeign(2)(&s)
 	accounttest.WithView(accounttest.Counted(2))(&s)
 	if r := account.RecordAfterLookup(s, account.Verification{Ledger: s.Ledger.AfterFailedLookup(), DirectoryAsked: true},
-		accounttest.Start.Add(accounttest.Shortly)); r.ForeignFailures != nil || !r.DirectorySilent {
+		accounttest.Start.Add(accounttest.Shortly)); r.ForeignFailures != nil || !r.DirectoryAnswerMissing {
 		t.Errorf("recorded as %+v", r)
 	}
 }
@@ -34,7 +34,7 @@ func TestRecordAfterNonCheckLogin(t *testing.T) {
 	if v := account.Judge(s, now); v.State == account.StateRejected || v.State == account.StateUnreachable {
 		t.Errorf("still %s", v.State)
 	}
-	if !s.Record.LastSuccess.Equal(now) || !s.Record.LastCheck.Equal(before.LastCheck) || s.Record.Reported != before.Reported {
+	if !s.Record.LastSuccess.Equal(now) || !s.Record.LastCheck.Equal(before.LastCheck) || s.Record.ReportedState != before.ReportedState {
 		t.Errorf("recorded as %+v", s.Record)
 	}
 }
@@ -55,20 +55,20 @@ func TestLookupDropsOnlyContradictedSuccess(t *testing.T) {
 		accounttest.WithLogin(tt.login)(&s)
 		accounttest.WithView(tt.view)(&s)
 		r := account.RecordAfterLookup(s, account.Verification{Ledger: s.Ledger, DirectoryAnswered: true}, accounttest.Start.Add(3*time.Hour))
-		if r.LastLoginResult != tt.want || r.DirectorySilent || !r.LastSuccess.Equal(s.Record.LastSuccess) {
+		if r.LastLoginResult != tt.want || r.DirectoryAnswerMissing || !r.LastSuccess.Equal(s.Record.LastSuccess) {
 			t.Errorf("%s: %+v", name, r)
 		}
 	}
 
 	alone := accounttest.Snapshot()
 	if r := account.RecordAfterCheck(alone, account.Verification{Findings: oracle.SurveyResult{Login: oracle.LoginAccepted}},
-		false, accounttest.Start); r.DirectorySilent {
+		false, accounttest.Start); r.DirectoryAnswerMissing {
 		t.Error("an integration without a directory waits for one's answer")
 	}
 
 	accounttest.WithDirectory(&alone)
 	if r := account.RecordAfterCheck(alone, account.Verification{Findings: oracle.SurveyResult{Login: oracle.LoginAccepted}},
-		false, accounttest.Start); !r.DirectorySilent {
+		false, accounttest.Start); !r.DirectoryAnswerMissing {
 		t.Error("nobody is told that the directory does not answer")
 	}
 }

@@ -8,25 +8,25 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// Mark is the result of one checklist item.
-type Mark string
+// ChecklistItemResult is the result of one checklist item.
+type ChecklistItemResult string
 
 // The results of a checklist item.
 const (
-	Pass    Mark = "pass"
-	Fail    Mark = "fail"
-	Unknown Mark = "unknown"
+	Pass    ChecklistItemResult = "pass"
+	Fail    ChecklistItemResult = "fail"
+	Unknown ChecklistItemResult = "unknown"
 )
 
-// Checklist is what an administrator ticks off before handing over an integration user.
-type Checklist struct {
-	AccountActive, RoleAssigned, RESTPrivilege, APITested, ModulesAccessible, BaseURLConfirmed Mark
+// HandoverChecklist is what an administrator ticks off before handing over an integration user.
+type HandoverChecklist struct {
+	AccountActive, RoleAssigned, RESTPrivilege, APITested, ModulesAccessible, BaseURLConfirmed ChecklistItemResult
 }
 
-// ChecklistOf returns an integration's checklist. An item stays Unknown until a login or a directory lookup shows its result.
-func ChecklistOf(s Snapshot) Checklist {
+// HandoverChecklistOf returns an integration's checklist. An item stays Unknown until a login or a directory lookup shows its result.
+func HandoverChecklistOf(s Snapshot) HandoverChecklist {
 	r := s.EffectiveRecord()
-	list := Checklist{Unknown, Unknown, Unknown, Unknown, Unknown, Unknown}
+	list := HandoverChecklist{Unknown, Unknown, Unknown, Unknown, Unknown, Unknown}
 	switch r.LastLoginResult {
 	case LoginRefused:
 		list.APITested = Fail // any server can answer 401, so BaseURLConfirmed stays Unknown
@@ -38,19 +38,19 @@ func ChecklistOf(s Snapshot) Checklist {
 	}
 
 	list.updateFromDirectory(s)
-	wrongServer := r.Cause == ReasonNoOracleAPI || r.Cause == ReasonUnexpectedContent || r.Cause == ReasonTLSFailure
-	if r.Failures > 0 && wrongServer {
+	wrongServer := r.FailureReason == ReasonNoOracleAPI || r.FailureReason == ReasonUnexpectedContent || r.FailureReason == ReasonTLSFailure
+	if r.InconclusiveCheckCount > 0 && wrongServer {
 		list.BaseURLConfirmed = Fail
 	}
 	return list
 }
 
-// integrationRole is Oracle's Financial Integration Specialist job role (security reference for Financials). A user with this role passes
-// Checklist.RoleAssigned. So does a user who can read every selected module, since other roles can grant the same privileges.
-const integrationRole = "financial integration specialist"
+// integrationSpecialistRole is Oracle's Financial Integration Specialist job role (security reference for Financials). A user with this role passes
+// HandoverChecklist.RoleAssigned. So does a user who can read every selected module, since other roles can grant the same privileges.
+const integrationSpecialistRole = "financial integration specialist"
 
 // updateFromDirectory updates the items that a directory lookup answers more reliably than a login.
-func (list *Checklist) updateFromDirectory(s Snapshot) {
+func (list *HandoverChecklist) updateFromDirectory(s Snapshot) {
 	status, fresh := s.Ledger.FreshStatus()
 	if !fresh {
 		return
@@ -65,19 +65,19 @@ func (list *Checklist) updateFromDirectory(s Snapshot) {
 	}
 
 	switch {
-	case slices.ContainsFunc(status.Roles, isIntegrationRole):
+	case slices.ContainsFunc(status.Roles, isIntegrationSpecialistRole):
 		list.RoleAssigned = Pass
 	case status.RolesKnown && len(status.Roles) == 0 && list.RoleAssigned == Unknown:
 		list.RoleAssigned = Fail
 	}
 }
 
-// isIntegrationRole matches integrationRole by its display name or its code (ORA_…_FINANCIAL_INTEGRATION_SPECIALIST_JOB).
-func isIntegrationRole(role string) bool {
-	return strings.Contains(strings.ToLower(strings.ReplaceAll(role, "_", " ")), integrationRole)
+// isIntegrationSpecialistRole matches integrationSpecialistRole by its display name or its code (ORA_…_FINANCIAL_INTEGRATION_SPECIALIST_JOB).
+func isIntegrationSpecialistRole(role string) bool {
+	return strings.Contains(strings.ToLower(strings.ReplaceAll(role, "_", " ")), integrationSpecialistRole)
 }
 
-func (list *Checklist) updateFromModules(r Record) {
+func (list *HandoverChecklist) updateFromModules(r Record) {
 	accessibleModules := countResults(r, oracle.Accessible) + countResults(r, oracle.Empty)
 	forbidden := countResults(r, oracle.NoPrivilege)
 	switch {

@@ -9,10 +9,10 @@ import (
 )
 
 // marks returns a checklist as one character for each item: account, role, privilege, API, modules, address.
-func marks(c account.Checklist) string {
+func marks(c account.HandoverChecklist) string {
 	line := ""
-	for _, m := range []account.Mark{c.AccountActive, c.RoleAssigned, c.RESTPrivilege, c.APITested, c.ModulesAccessible, c.BaseURLConfirmed} {
-		line += map[account.Mark]string{account.Pass: "+", account.Fail: "-", account.Unknown: "?"}[m]
+	for _, m := range []account.ChecklistItemResult{c.AccountActive, c.RoleAssigned, c.RESTPrivilege, c.APITested, c.ModulesAccessible, c.BaseURLConfirmed} {
+		line += map[account.ChecklistItemResult]string{account.Pass: "+", account.Fail: "-", account.Unknown: "?"}[m]
 	}
 	return line
 }
@@ -80,7 +80,7 @@ func TestChecklistOf(t *testing.T) {
 		for _, alter := range tt.changes {
 			alter(&s)
 		}
-		if got := marks(account.ChecklistOf(s)); got != tt.want {
+		if got := marks(account.HandoverChecklistOf(s)); got != tt.want {
 			t.Errorf("%s: %s, want %s", name, got, tt.want)
 		}
 	}

@@ -15,7 +15,7 @@ type ClientSecretInfo struct {
 	// ConfigRevision is new with each secret, and with each change of where it is sent. A check's result applies to one revision only.
 	ConfigRevision string
 	DomainURL      string
-	SecretSet      time.Time // when the secret was generated, as stated by an operator or assumed
+	SecretSetAt    time.Time // when the secret was generated, as stated by an operator or assumed
 	FirstStoredAt  time.Time // when Vault first stored the secret
 }
 
@@ -26,18 +26,18 @@ func (s Snapshot) ClientSecretExpiry() ExpiryTimes {
 		return ExpiryTimes{}
 	}
 
-	expiry := s.Integration.Client.SecretSet.Add(limit)
+	expiry := s.Integration.Client.SecretSetAt.Add(limit)
 	return ExpiryTimes{Expiry: expiry, WarnFrom: expiry.Add(-clampWarningPeriod(s.Policy.ExpiryWarning, limit))}
 }
 
 // secretOld returns a verdict if tokens work, but the client secret is near or past the policy's limit.
 func secretOld(s Snapshot, r Record, now time.Time) (Verdict, bool) {
-	return Verdict{Reason: ReasonClientSecretOld}, r.verified() && s.ClientSecretExpiry().InWarningPeriod(now)
+	return Verdict{Reason: ReasonClientSecretOld}, r.loggedInAndProbed() && s.ClientSecretExpiry().InWarningPeriod(now)
 }
 
-// SecretDenied reports whether the identity domain has refused the stored client secret, and has issued no token for it since.
-func (s Snapshot) SecretDenied() bool {
-	return s.Integration.Client != nil && s.TokenRecord().Cause == ReasonTokenDenied
+// ClientSecretRefused reports whether the identity domain has refused the stored client secret, and has issued no token for it since.
+func (s Snapshot) ClientSecretRefused() bool {
+	return s.Integration.Client != nil && s.TokenRecord().FailureReason == ReasonTokenDenied
 }
 
 // SecretWorked reports whether the pod has accepted a token of the stored client secret.
@@ -45,15 +45,15 @@ func (s Snapshot) SecretWorked() bool { return !s.TokenRecord().LastSuccess.IsZe
 
 // UnreachableDomainURL returns the URL of the client's identity domain if the last check got no answer there, and otherwise "".
 func (s Snapshot) UnreachableDomainURL() string {
-	if r := s.TokenRecord(); s.Integration.Client == nil || !r.FailedAtDomain || r.Failures == 0 {
+	if r := s.TokenRecord(); s.Integration.Client == nil || !r.FailedAtDomain || r.InconclusiveCheckCount == 0 {
 		return ""
 	}
 	return s.Integration.Client.DomainURL
 }
 
-// RecordWithSecretStillDenied returns the token record after the identity domain did not answer a request with a client secret that it had
+// TokenRecordWithRetry returns the token record after the identity domain did not answer a request with a client secret that it had
 // refused earlier. It only schedules a retry, so that the outage does not hide the refusal.
-func RecordWithSecretStillDenied(s Snapshot, now time.Time) Record {
+func TokenRecordWithRetry(s Snapshot, now time.Time) Record {
 	r := s.TokenRecord()
 	r.TokenRetryAt = now.Add(keyRetryDelay)
 	return r
@@ -77,9 +77,9 @@ func SecretInvalidationResults(s Snapshot, former []FormerUser, cutoff time.Time
 		add(i.Username, ResetSkipped, fmt.Sprintf("the client secret of %s was already stored at %s, and the engine cannot replace it: %s; "+
 			"if it was generated after the leak was closed, repeat the command with the time of that closing instead",
 			i.Username, clock.Stamp(i.Client.FirstStoredAt), regenerate))
-	case datedBefore(i.Client.SecretSet, cutoff):
+	case certainlyBefore(i.Client.SecretSetAt, cutoff):
 		add(i.Username, ResetSkipped, fmt.Sprintf("the client secret of %s is dated %s, so it may have leaked before it was stored: %s; "+
-			"if that date is wrong, run `%s` instead", i.Username, clock.Stamp(i.Client.SecretSet), regenerate,
+			"if that date is wrong, run `%s` instead", i.Username, clock.Stamp(i.Client.SecretSetAt), regenerate,
 			s.Mount.Patch(entry, "client_secret_set_time=TIME")))
 	case !s.SecretWorked():
 		add(i.Username, ResetSkipped, fmt.Sprintf("the new client secret of %s has not worked yet, so the old one may still be valid: "+
@@ -96,9 +96,9 @@ func SecretInvalidationResults(s Snapshot, former []FormerUser, cutoff time.Time
 	return resets
 }
 
-// datedBefore reports whether a secret dated set was certainly generated before the cutoff. Stated dates are imprecise, so midnight UTC
+// certainlyBefore reports whether a secret dated set was certainly generated before the cutoff. Stated dates are imprecise, so midnight UTC
 // stands for that whole day in any time zone, and any other time stands for its whole minute.
-func datedBefore(set, cutoff time.Time) bool {
+func certainlyBefore(set, cutoff time.Time) bool {
 	const longestDay = 36 * time.Hour // from midnight in UTC to the end of that day in UTC-12
 
 	end := set.Truncate(time.Minute).Add(time.Minute)

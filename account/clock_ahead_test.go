@@ -13,7 +13,7 @@ func TestFutureTimestampInLedgerMakesCheckDue(t *testing.T) {
 	t.Parallel()
 	ahead := accounttest.Start.Add(8760 * time.Hour)
 	for name, l := range map[string]lockout.Ledger{
-		"a charge":   {Charges: []lockout.Charge{{By: lockout.ByEngine, State: lockout.ChargeRefused, Time: ahead, Deadline: ahead}}},
+		"a charge":   {Charges: []lockout.Charge{{By: lockout.ByEngine, State: lockout.ChargeRefused, Time: ahead, SendDeadline: ahead}}},
 		"a password": lockout.Ledger{}.WithRejectedPassword("p", ahead),
 		"an unlock":  {UnblockedAt: ahead},
 	} {

@@ -56,11 +56,11 @@ const (
 type RotationState struct {
 	// Revision counts changes of passwords and phase, to detect concurrent writes.
 	Revision int64 `json:"step,omitempty"`
-	// VerifiedPasswordServerID identifies the directory and URL that the last successful rotation used to set the password. It is copied from
-	// Credential.PasswordServerID when a login verifies the new password, and is empty before the first success.
-	VerifiedPasswordServerID string `json:"proven_by,omitempty"`
-	Retry                    Retry  `json:"retry,omitzero"`
-	CandidateWait            Retry  `json:"kept_wait,omitzero"` // backoff after unanswered logins with candidate passwords
+	// VerifiedPasswordSetterID identifies the directory and URL that the last successful rotation used to set the password. It is copied from
+	// Credential.PasswordSetterID when a login verifies the new password, and is empty before the first success.
+	VerifiedPasswordSetterID string       `json:"proven_by,omitempty"`
+	Retry                    BackoffState `json:"retry,omitzero"`
+	CandidateWait            BackoffState `json:"kept_wait,omitzero"` // backoff after unanswered logins with candidate passwords
 	// LastRotation is when a rotation last replaced the password. LastError is why the last attempt failed; a success clears it.
 	LastRotation    time.Time       `json:"last,omitzero"`
 	LastError       RotationFailure `json:"error,omitempty"`
@@ -79,22 +79,22 @@ type Credential struct {
 	RotationState
 
 	// The fields below are filled in on each load and never stored.
-	RotationMethod   RotationMethod
-	PasswordServerID string // identifies the directory and URL through which the password is set
-	Shared           bool   // another integration or directory in this mount logs in as the same user
-	Policy           Policy
-	Ledger           lockout.Ledger // the ledger of the account being rotated, as it was when the last status was computed
-	Integration      Integration    // describes the account being rotated; zero if the owner is a directory
-	Directory        Directory      // zero if the owner is an integration
-	DirectoryLogin   oracle.Directory
-	Endpoint         oracle.Endpoint
-	ServerURL        string
-	Expiry           time.Time // when the password that applications read expires; zero if it does not, or if the owner is a directory
+	RotationMethod           RotationMethod
+	PasswordSetterID         string // identifies the directory and URL through which the password is set
+	UserSharedWithOtherEntry bool   // another integration or directory in this mount logs in as the same user
+	Policy                   Policy
+	Ledger                   lockout.Ledger // the ledger of the account being rotated, as it was when the last status was computed
+	Integration              Integration    // describes the account being rotated; zero if the owner is a directory
+	OwningDirectory          Directory      // zero if the owner is an integration
+	DirectoryLogin           oracle.Directory
+	Endpoint                 oracle.Endpoint
+	ServerURL                string
+	Expiry                   time.Time // when the password that applications read expires; zero if it does not, or if the owner is a directory
 	// MayRotateExpiredPassword is set if a scheduled rotation may begin despite refused logins, to replace an expired password.
 	MayRotateExpiredPassword bool
-	// NeedsRotationNotice is set if a proxy may be using the password. A rotation then announces the change, and waits for RotationNotice
+	// MustPreannounceRotation is set if a proxy may be using the password. A rotation then announces the change, and waits for RotationNotice
 	// before making it.
-	NeedsRotationNotice bool
+	MustPreannounceRotation bool
 	// PasswordRules holds the rules that this rotation read from the directory, or nil if it has read none.
 	PasswordRules *oracle.PasswordRules
 }
@@ -195,8 +195,8 @@ func (c Credential) AfterRotationWithoutSwap(password secret.Value, verified, no
 	}
 
 	c.Progress = RotationProgress{}
-	c.Retry = Retry{}
-	c.VerifiedPasswordServerID = c.PasswordServerID
+	c.Retry = BackoffState{}
+	c.VerifiedPasswordSetterID = c.PasswordSetterID
 	c.LastError = NoFailure
 	c.LastErrorDetail = ""
 	return c
@@ -204,7 +204,7 @@ func (c Credential) AfterRotationWithoutSwap(password secret.Value, verified, no
 
 // rotationMethodVerified reports whether a login has ever verified a password set by the current method.
 func (c Credential) rotationMethodVerified() bool {
-	return c.VerifiedPasswordServerID != "" && c.VerifiedPasswordServerID == c.PasswordServerID
+	return c.VerifiedPasswordSetterID != "" && c.VerifiedPasswordSetterID == c.PasswordSetterID
 }
 
 // VerificationUrgent reports whether someone has no working password until a login verifies the new one. That is always so for a directory.
@@ -218,7 +218,7 @@ func (c Credential) VerificationUrgent() bool {
 // A pod may refuse a new password for that long after Oracle confirmed the change.
 func (c Credential) WithPropagationWait(now time.Time) Credential {
 	c.Progress.Phase = PhaseUnverified
-	c.Progress.SettleBackoff = Retry{NotBefore: now.Add(PropagationDelay)}
+	c.Progress.SettleBackoff = BackoffState{NotBefore: now.Add(PropagationDelay)}
 	return c
 }
 
@@ -262,8 +262,8 @@ func (c Credential) AfterUnverifiedChange(refused bool, now time.Time) Credentia
 
 	c.Progress.Phase = PhaseUnverified
 	if refused {
-		c.Progress.Refusals++
-		c.Progress.RefusedAt = now
+		c.Progress.NewPasswordRefusals++
+		c.Progress.NewPasswordRefusedAt = now
 	}
 	return c
 }
@@ -304,7 +304,7 @@ func (c Credential) AfterFailedRotation(why RotationFailure, detail string, jitt
 // WithSettleBackoff schedules another attempt, with backoff, to find out which password is valid after an unfinished rotation.
 func (c Credential) WithSettleBackoff(jitter float64, now time.Time) Credential {
 	c.Progress.SettleBackoff = c.Progress.SettleBackoff.AfterFailure(now, jitter)
-	if slot := c.Policy.NextSlot(c.Integration.Name, now); !slot.IsZero() { // no later than the next scheduled check
+	if slot := c.Policy.NextCheckSlot(c.Integration.Name, now); !slot.IsZero() { // no later than the next scheduled check
 		c.Progress.SettleBackoff.NotBefore = clock.Earlier(c.Progress.SettleBackoff.NotBefore, slot)
 	}
 	return c
@@ -314,7 +314,7 @@ func (c Credential) WithSettleBackoff(jitter float64, now time.Time) Credential 
 // than the next scheduled check.
 func (c Credential) WithCandidateBackoff(jitter float64, now time.Time) Credential {
 	c.CandidateWait = c.CandidateWait.AfterFailure(now, jitter)
-	if slot := c.Policy.NextSlot(c.Integration.Name, now); !slot.IsZero() {
+	if slot := c.Policy.NextCheckSlot(c.Integration.Name, now); !slot.IsZero() {
 		c.CandidateWait.NotBefore = clock.Earlier(c.CandidateWait.NotBefore, slot)
 	}
 	return c
@@ -329,7 +329,7 @@ func (c Credential) WithAcceptedPassword(side Side, password secret.Value, own b
 	}
 
 	passwords := c.Side(side)
-	c.CandidateWait = Retry{}
+	c.CandidateWait = BackoffState{}
 	if passwords.Stored.Equal(password) {
 		*passwords = passwords.AfterAcceptedLogin(verified)
 		passwords.LoginRevision = c.AllocateLoginRevision() // invalidates earlier results for this password
@@ -345,7 +345,7 @@ func (c Credential) WithAcceptedPassword(side Side, password secret.Value, own b
 // LookupDirectoryID returns the ID of the directory in which the engine looks up this account's status.
 func (c Credential) LookupDirectoryID() string {
 	if c.Owner.Kind == OwnerDirectory {
-		return c.Directory.LookupDirectoryID
+		return c.OwningDirectory.LookupDirectoryID
 	}
 	return c.Integration.DirectoryID
 }

@@ -24,9 +24,9 @@ type Directory struct {
 	LoginRevision      int64
 	Kind               oracle.DirectoryKind
 	URL                string
-	User               string              // the user name or OAuth client ID with which the engine logs in
+	UserOrClientID     string              // the user name or OAuth client ID with which the engine logs in
 	Fingerprint        lockout.Fingerprint // hash of the password or client secret; empty if the secret was not loaded
-	SecretNotYetStored bool                // the secret is being written by the current request and is not stored yet
+	SecretBeingWritten bool                // the secret is being written by the current request and is not stored yet
 	// LookupDirectoryID is set only if an integration also logs in as User. It is the ID of that integration's directory. If a lookup there
 	// shows a problem with User, such as a lock, this directory's logins are blocked too.
 	LookupDirectoryID string
@@ -46,9 +46,9 @@ type Directory struct {
 }
 
 // Account returns the ID of the directory's own user, to whom the lockout guard applies as well.
-func (d Directory) Account() ID { return IDOf(d.User, d.URL) }
+func (d Directory) Account() ID { return IDOf(d.UserOrClientID, d.URL) }
 
-// Errors returned by Directory.Permits.
+// Errors returned by Directory.CheckUserAllowed.
 var (
 	ErrOwnUser        = errors.New("a directory never reads or changes its own user: choose another user for this integration, or another directory")
 	ErrUserNotAllowed = errors.New("the directory's allowed_usernames does not match this user: " + askForWholeList)
@@ -57,14 +57,14 @@ var (
 		`a backslash, a control character or surrounding white space`)
 )
 
-// Permits checks that the directory may read and change a user on a pod. A directory can reset any password, so authors of
+// CheckUserAllowed checks that the directory may read and change a user on a pod. A directory can reset any password, so authors of
 // integrations must be limited to the users that its administrator listed. Permits runs on each write and before each request.
-func (d Directory) Permits(username, serverURL string) error {
+func (d Directory) CheckUserAllowed(username, serverURL string) error {
 	odd := func(r rune) bool { return r < ' ' || r == '"' || r == '\\' || r == 0x7f }
 	if strings.ContainsFunc(username, odd) || strings.TrimSpace(username) != username {
 		return ErrUserUnaskable
 	}
-	if folded(username) == folded(d.User) {
+	if folded(username) == folded(d.UserOrClientID) {
 		return ErrOwnUser
 	}
 	if !matchesAny(d.AllowedUsernames, username) {
@@ -95,24 +95,24 @@ func (d Directory) MissingAllowlistEntries(integration string, usernames []strin
 
 	d.AllowedUsernames = usernames
 	d.AllowedServerHosts = []string{oracle.Host(serverURL)}
-	if slices.ContainsFunc(usernames, func(username string) bool { return d.Permits(username, serverURL) != nil }) {
+	if slices.ContainsFunc(usernames, func(username string) bool { return d.CheckUserAllowed(username, serverURL) != nil }) {
 		return Allowlists{}
 	}
 	return missing
 }
 
-// Serves returns an error if this integration may not use the directory for a user.
-func (d Directory) Serves(integration, username, serverURL string) error {
-	return cmp.Or(checkIntegrationAllowed(d.AllowedIntegrations, integration), d.Permits(username, serverURL))
+// CheckIntegrationAllowed returns an error if this integration may not use the directory for a user.
+func (d Directory) CheckIntegrationAllowed(integration, username, serverURL string) error {
+	return cmp.Or(checkIntegrationAllowed(d.AllowedIntegrations, integration), d.CheckUserAllowed(username, serverURL))
 }
 
-// ErrNotOwnPod is wrapped by the errors of Directory.PermitsAddress.
+// ErrNotOwnPod is wrapped by the errors of Directory.CheckAddressAllowed.
 var ErrNotOwnPod = errors.New("the directory sets passwords only for its own pods")
 
-// PermitsAddress returns an error if the directory must not set a password for a user at serverURL. The engine sends the new password to
+// CheckAddressAllowed returns an error if the directory must not set a password for a user at serverURL. The engine sends the new password to
 // serverURL to verify it, so a false server would learn a password that works on the real pod. Once Pods is not empty, the exact address
 // must therefore be in Pods or in AllowedServerHosts.
-func (d Directory) PermitsAddress(serverURL string) error {
+func (d Directory) CheckAddressAllowed(serverURL string) error {
 	if len(d.Pods) == 0 || listsExactAddress(d.Pods, serverURL) || listsExactAddress(d.AllowedServerHosts, serverURL) {
 		return nil
 	}
@@ -145,13 +145,13 @@ const (
 
 // DirectoryHealth summarizes a directory's recent responses.
 type DirectoryHealth struct {
-	LoginRevision int64          `json:"basis"` // the directory's revision when this was recorded
-	State         DirectoryState `json:"state"`
-	Since         time.Time      `json:"since,omitzero"`
-	LastSuccess   time.Time      `json:"last_success,omitzero"`
-	Checked       time.Time      `json:"-"` // when this process last queried the directory
-	Detail        string         `json:"detail,omitempty"`
-	Firewall      bool           `json:"firewall,omitempty"` // the directory is unreachable because Oracle's firewall blocks it
+	LoginRevision     int64          `json:"basis"` // the directory's revision when this was recorded
+	State             DirectoryState `json:"state"`
+	Since             time.Time      `json:"since,omitzero"`
+	LastSuccess       time.Time      `json:"last_success,omitzero"`
+	Checked           time.Time      `json:"-"` // when this process last queried the directory
+	Detail            string         `json:"detail,omitempty"`
+	BlockedByFirewall bool           `json:"firewall,omitempty"` // the directory is unreachable because Oracle's firewall blocks it
 }
 
 // StateOf returns the directory's last known state, or DirectoryUnchecked if its login has changed since.
@@ -169,7 +169,7 @@ func (h DirectoryHealth) ShownState(d Directory, hold lockout.Hold) (state Direc
 	case d.Rotating:
 		return DirectoryHeld, d.RotatingSince
 	case hold.Held:
-		return DirectoryHeld, hold.Since
+		return DirectoryHeld, hold.FirstFailedLoginAt
 	}
 	return h.StateOf(d), time.Time{}
 }
@@ -187,7 +187,7 @@ func (h DirectoryHealth) AfterLookup(d Directory, l oracle.LookupResult, now tim
 	next.State = directoryState(l)
 	next.Detail = ""
 	next.Checked = now
-	next.Firewall = l.Answer.Outcome == oracle.Firewall
+	next.BlockedByFirewall = l.Answer.Outcome == oracle.Firewall
 	if next.State == DirectoryOK {
 		next.LastSuccess = now
 	} else {

@@ -13,9 +13,9 @@ import (
 func TestPermits(t *testing.T) {
 	t.Parallel()
 	const pod, other = "https://pod.example", "https://other.example"
-	fusion := account.Directory{Kind: oracle.FusionDirectory, URL: pod, User: "Admin.One", AllowedUsernames: []string{"API_*", "exact", "*_int_*"}}
+	fusion := account.Directory{Kind: oracle.FusionDirectory, URL: pod, UserOrClientID: "Admin.One", AllowedUsernames: []string{"API_*", "exact", "*_int_*"}}
 	domain := account.Directory{
-		Kind: oracle.IdentityDomain, URL: "https://idcs.example", User: "client-id", AllowedUsernames: []string{"*"},
+		Kind: oracle.IdentityDomain, URL: "https://idcs.example", UserOrClientID: "client-id", AllowedUsernames: []string{"*"},
 		AllowedServerHosts: []string{"*.fa.example", "pod.example"},
 	}
 	everybody := fusion
@@ -44,17 +44,17 @@ func TestPermits(t *testing.T) {
 		"its own user in another case":     {everybody, "ADMIN.ONE", pod, account.ErrOwnUser},
 		"its own user with white space":    {everybody, " admin.one\u00a0", pod, account.ErrUserUnaskable},
 		"its own user with a long s": {
-			account.Directory{Kind: oracle.FusionDirectory, URL: pod, User: "sys", AllowedUsernames: []string{"*"}},
+			account.Directory{Kind: oracle.FusionDirectory, URL: pod, UserOrClientID: "sys", AllowedUsernames: []string{"*"}},
 			"ſys", pod,
 			account.ErrOwnUser,
 		},
 		"a client's id": {domain, "CLIENT-ID", pod, account.ErrOwnUser},
 		"its own user, written with white space": {
-			account.Directory{Kind: oracle.FusionDirectory, URL: pod, User: " Admin.One ", AllowedUsernames: []string{"*"}},
+			account.Directory{Kind: oracle.FusionDirectory, URL: pod, UserOrClientID: " Admin.One ", AllowedUsernames: []string{"*"}},
 			"admin.one", pod, account.ErrOwnUser,
 		},
 		"a glob, and a Kelvin sign": {
-			account.Directory{Kind: oracle.FusionDirectory, URL: pod, User: "x", AllowedUsernames: []string{"k*"}},
+			account.Directory{Kind: oracle.FusionDirectory, URL: pod, UserOrClientID: "x", AllowedUsernames: []string{"k*"}},
 			"\u212aing", pod, nil,
 		},
 		"a quotation mark":                   {everybody, `API_GL" or userName sw "`, pod, account.ErrUserUnaskable},
@@ -65,7 +65,7 @@ func TestPermits(t *testing.T) {
 		"a fusion directory on another port": {fusion, "API_GL", pod + ":8443", account.ErrHostNotServed},
 		"a fusion directory and a listed host": {
 			account.Directory{
-				Kind: oracle.FusionDirectory, URL: pod, User: "x", AllowedUsernames: []string{"*"},
+				Kind: oracle.FusionDirectory, URL: pod, UserOrClientID: "x", AllowedUsernames: []string{"*"},
 				AllowedServerHosts: []string{"other.example"},
 			},
 			"API_GL", other, account.ErrHostNotServed,
@@ -76,19 +76,19 @@ func TestPermits(t *testing.T) {
 		"a domain and its own host":                {domain, "API_GL", "https://idcs.example", account.ErrHostNotServed},
 		"a domain and a host with the same suffix": {domain, "API_GL", "https://notpod.example", account.ErrHostNotServed},
 		"a domain without hosts": {
-			account.Directory{Kind: oracle.IdentityDomain, URL: pod, User: "x", AllowedUsernames: []string{"*"}},
+			account.Directory{Kind: oracle.IdentityDomain, URL: pod, UserOrClientID: "x", AllowedUsernames: []string{"*"}},
 			"API_GL", pod,
 			account.ErrHostNotServed,
 		},
 		"a directory of no kind": {
-			account.Directory{URL: pod, User: "x", AllowedUsernames: []string{"*"}, AllowedServerHosts: []string{"*"}},
+			account.Directory{URL: pod, UserOrClientID: "x", AllowedUsernames: []string{"*"}, AllowedServerHosts: []string{"*"}},
 			"API_GL",
 			pod, account.ErrHostNotServed,
 		},
 		"its own user goes before what is listed": {fusion, "admin.one", pod, account.ErrOwnUser},
 	}
 	for name, tt := range tests {
-		if got := tt.directory.Permits(tt.user, tt.url); !errors.Is(got, tt.want) {
+		if got := tt.directory.CheckUserAllowed(tt.user, tt.url); !errors.Is(got, tt.want) {
 			t.Errorf("%s: %v, want %v", name, got, tt.want)
 		}
 	}

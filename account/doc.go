@@ -21,7 +21,7 @@
 //	                 in Vault: a static role's rotation fields; an ACL is a "Vault policy"
 //	entry            a stored integration, directory, signer or policy                         store.Reference
 //	owner            the team that answers for an integration; a PasswordOwner is an entry     store.IntegrationEntry.Owner
-//	reader           a Vault identity that read the password, and may report failed logins     lockout.Report
+//	reader           a Vault identity that read the password, and may report failed logins     lockout.ReaderReport
 //	                 in Vault: an entity
 //	access           whether applications use a password, tokens or both                       AccessKind
 //	signer           a key that an identity domain trusts to request users' tokens             Signer
@@ -141,7 +141,7 @@
 //	which logins a write sends        planWrite in rotation/write_plan.go
 //	how a check is recorded           check_result.go
 //	what a success rests on           docs/contributors/design/evidence.md lists the functions
-//	where a directory sets passwords  Directory.PermitsAddress; rotation/store/directory_pods.go stores the addresses
+//	where a directory sets passwords  Directory.CheckAddressAllowed; rotation/store/directory_pods.go stores the addresses
 //	restores and copies               password_ownership.go
 //	what a round of lookups notices   lookup.go; rotation/lookup_schedule.go runs the rounds
 //	the ttl of a password             ttl.go

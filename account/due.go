@@ -7,18 +7,18 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// Action is what a sweep does with an integration.
-type Action string
+// SweepAction is what a sweep does with an integration.
+type SweepAction string
 
 // The actions of a sweep.
 const (
-	ActionCheck  Action = "check"
-	ActionRotate Action = "rotate" // start or resume a rotation
-	ActionSkip   Action = "skip"
+	ActionCheck  SweepAction = "check"
+	ActionRotate SweepAction = "rotate" // start or resume a rotation
+	ActionSkip   SweepAction = "skip"
 )
 
 // NextSweepAction returns the sweep's next action and its time, which is zero if an operator must act first. Status and dry runs use it too.
-func (s Snapshot) NextSweepAction(now time.Time) (Action, time.Time) {
+func (s Snapshot) NextSweepAction(now time.Time) (SweepAction, time.Time) {
 	if phase := s.Integration.Rotation.Phase; phase != PhaseIdle && phase != "" {
 		return s.nextActionDuringRotation(now)
 	}
@@ -43,7 +43,7 @@ func (s Snapshot) NextSweepAction(now time.Time) (Action, time.Time) {
 }
 
 // nextActionDuringRotation returns the sweep's next action and its time while a rotation is unfinished. Token checks continue meanwhile.
-func (s Snapshot) nextActionDuringRotation(now time.Time) (Action, time.Time) {
+func (s Snapshot) nextActionDuringRotation(now time.Time) (SweepAction, time.Time) {
 	check := s.NextTokenCheckAt(now)
 	if s.Standby != nil { // only the standby is being rotated, so checks of the current account's password continue too
 		check = s.CheckDueAt(now)
@@ -76,7 +76,7 @@ func (s Snapshot) NextCheckSlot(now time.Time) time.Time {
 
 	slot := r.NextCheckSlot
 	if r.CheckScheduleKey != s.Policy.CheckScheduleKey() || slot.IsZero() {
-		slot = s.Policy.NextSlot(s.Integration.Name, base)
+		slot = s.Policy.NextCheckSlot(s.Integration.Name, base)
 	}
 	return earliestNonZero(slot, s.moduleRetryAt(now))
 }
@@ -86,7 +86,7 @@ func (s Snapshot) DirectoryRotationDueAt(now time.Time) time.Time {
 	switch {
 	case s.Integration.Rotation.Phase != PhaseIdle:
 		return s.RotationResumesAt(now)
-	case s.candidateDue(now):
+	case s.candidateLoginDue(now):
 		return s.candidateDueAt(now)
 	}
 	return s.rotationBeginsAt(now)
@@ -95,7 +95,7 @@ func (s Snapshot) DirectoryRotationDueAt(now time.Time) time.Time {
 // candidateDueAt returns when to try a Candidate, a password that an earlier rotation may have set. It returns zero if neither the
 // current nor the standby account needs such a login.
 func (s Snapshot) candidateDueAt(now time.Time) time.Time {
-	due := s.candidateDue(now) || (s.Standby != nil && s.Standby.candidateDue(now))
+	due := s.candidateLoginDue(now) || (s.Standby != nil && s.Standby.candidateLoginDue(now))
 	if !due {
 		return time.Time{}
 	}
@@ -138,17 +138,17 @@ func (s Snapshot) AccountToRotate() Snapshot {
 	return s
 }
 
-// candidateDue reports whether to log in with a Candidate, a password that an earlier rotation may have set. When Oracle first refuses the
+// candidateLoginDue reports whether to log in with a Candidate, a password that an earlier rotation may have set. When Oracle first refuses the
 // stored password, it may have applied that change late, so the candidate is worth one login even during a hold. After a second refused
-// login with any password, candidateDue returns false.
-func (s Snapshot) candidateDue(now time.Time) bool {
+// login with any password, candidateLoginDue returns false.
+func (s Snapshot) candidateLoginDue(now time.Time) bool {
 	charges := s.Ledger.Charges
 	r := s.Integration.Rotation
 	refusedTwice := len(s.Ledger.RejectedPasswords) > 1 || s.Ledger.RefusedLogins() > 1
 	if r.Candidates == 0 || len(charges) == 0 || refusedTwice {
 		return false
 	}
-	if last := charges[len(charges)-1]; !s.refusesStored(last) {
+	if last := charges[len(charges)-1]; !s.isStoredPasswordRefusal(last) {
 		return false
 	}
 	return lockout.Allow(s.Ledger, s.Policy.Limits, lockout.BySettling, now).Denial == lockout.Allowed
@@ -192,8 +192,8 @@ func (s Snapshot) RotationBasis() RotationBasis {
 	set, _ := s.PasswordSet()
 	basis := RotationBasis{
 		EntryName:             i.Name,
-		CurrentSince:          i.BecameCurrent,
-		MadeCurrentByRotation: !i.Rotation.LastRotatedAt.IsZero() && i.Rotation.LastRotatedAt.Equal(i.BecameCurrent),
+		PasswordCurrentSince:  i.CredentialStoredAt,
+		MadeCurrentByRotation: !i.Rotation.LastRotatedAt.IsZero() && i.Rotation.LastRotatedAt.Equal(i.CredentialStoredAt),
 		PasswordSetAt:         set,
 		Expiry:                s.Expiry(),
 		PasswordGenerated:     i.Rotation.PasswordGenerated,
@@ -254,8 +254,8 @@ func (s Snapshot) settleWaitEndsAt(now time.Time) time.Time {
 	switch {
 	case r.Phase == PhaseSent: // Oracle may still apply the change.
 		return clock.Later(at, r.progress().SettlesAt())
-	case r.Phase == PhaseUnverified && r.Refusals > 0: // Oracle may refuse the right password for a while.
-		return clock.Later(at, r.RefusedAt.Add(s.Policy.UnlockDelay))
+	case r.Phase == PhaseUnverified && r.NewPasswordRefusals > 0: // Oracle may refuse the right password for a while.
+		return clock.Later(at, r.NewPasswordRefusedAt.Add(s.Policy.UnlockDelay))
 	}
 	return at
 }

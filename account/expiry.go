@@ -12,7 +12,7 @@ import (
 func (s Snapshot) PasswordExpired(at time.Time) bool {
 	status, fresh := s.Ledger.FreshStatus()
 	expiry := s.Expiry()
-	byAge := !expiry.IsZero() && !at.Before(expiry) && !s.outlivesMaxAge()
+	byAge := !expiry.IsZero() && !at.Before(expiry) && !s.maxAgeUnenforced()
 	return byAge || (fresh && status.Expired == oracle.Yes)
 }
 

@@ -20,7 +20,7 @@ type ExpiryAndLockRules struct {
 // ExpiryAndLockRules returns the rules in force. The directory's maximum age overrides the policy's, and the longer warning period counts.
 func (s Snapshot) ExpiryAndLockRules() ExpiryAndLockRules {
 	status, _, _ := s.UserStatus()
-	rules := ExpiryAndLockRules{MaxAge: s.Policy.PasswordMaxAge, LockAfter: status.Rules.LockAfter, MaxAgeUnenforced: s.outlivesMaxAge()}
+	rules := ExpiryAndLockRules{MaxAge: s.Policy.PasswordMaxAge, LockAfter: status.Rules.LockAfter, MaxAgeUnenforced: s.maxAgeUnenforced()}
 	if age := status.Rules.MaxAge; age != nil {
 		rules.MaxAge = *age
 		rules.MaxAgeFromDirectory = true
@@ -45,9 +45,9 @@ func clampWarningPeriod(warning, life time.Duration) time.Duration {
 	return warning
 }
 
-// outlivesMaxAge reports whether the password keeps working past its maximum age: the identity domain's password policy was read and sets no
+// maxAgeUnenforced reports whether the password keeps working past its maximum age: the identity domain's password policy was read and sets no
 // expiry, and the domain does not show the password as expired.
-func (s Snapshot) outlivesMaxAge() bool {
+func (s Snapshot) maxAgeUnenforced() bool {
 	status, _, _ := s.UserStatus()
 	return status.Rules != oracle.PasswordAndLockRules{} && status.Rules.MaxAge == nil && status.Expired != oracle.Yes
 }
@@ -67,18 +67,18 @@ func (s Snapshot) PasswordSet() (at time.Time, byDirectory bool) {
 
 	_, fresh := s.Ledger.FreshStatus()
 	current := fresh && s.Ledger.Observation.CredentialVersion == s.Integration.CredentialVersion
-	if !current && !s.directoryDateVerified() {
+	if !current && !s.directoryDateFitsPassword() {
 		return s.Integration.PasswordSet, false
 	}
 	return status.PasswordSetAt, true
 }
 
-// directoryDateVerified reports whether the password date that the directory last reported belongs to the stored password. It does if that
+// directoryDateFitsPassword reports whether the password date that the directory last reported belongs to the stored password. It does if that
 // password has worked, the directory showed the same date at the last accepted login, and no write or rotation followed the report.
-func (s Snapshot) directoryDateVerified() bool {
+func (s Snapshot) directoryDateFitsPassword() bool {
 	observation := s.Ledger.Observation
 	return s.Integration.Rotation.StoredPasswordWorked && observation.Status.PasswordSetAt.Equal(s.Ledger.AcceptedPasswordSetAt) &&
-		!observation.ObservedAt.Before(s.Integration.BecameCurrent)
+		!observation.ObservedAt.Before(s.Integration.CredentialStoredAt)
 }
 
 // setElsewhere reports whether someone else seems to have changed the password: Oracle refuses the stored password, and the directory shows
@@ -92,7 +92,7 @@ func (s Snapshot) setElsewhere() bool {
 	if !r.LastSuccess.IsZero() && s.Ledger.PasswordDateChanged(status) {
 		return true
 	}
-	known := clock.Later(r.LastSuccess, s.Integration.BecameCurrent)
+	known := clock.Later(r.LastSuccess, s.Integration.CredentialStoredAt)
 	return status.PasswordSetAt.After(known.Add(clock.MaxStep))
 }
 
@@ -105,8 +105,8 @@ func (s Snapshot) Expiry() time.Time {
 	return time.Time{}
 }
 
-// ExpiryText returns Expiry for a message about a password that has not expired yet.
-func (s Snapshot) ExpiryText() string {
+// ExpiryTimeText returns Expiry for a message about a password that has not expired yet.
+func (s Snapshot) ExpiryTimeText() string {
 	_, byDirectory := s.PasswordSet()
 	return clock.Stamp(s.Expiry()) + OrEarlier(s.Integration.AgeAssumed && !byDirectory)
 }
@@ -119,8 +119,8 @@ func OrEarlier(assumed bool) string {
 	return ""
 }
 
-// WarnFrom returns when the password starts to count as expiring, or zero if it never does.
-func (s Snapshot) WarnFrom() time.Time {
+// ExpiryWarnFrom returns when the password starts to count as expiring, or zero if it never does.
+func (s Snapshot) ExpiryWarnFrom() time.Time {
 	expiry := s.Expiry()
 	if expiry.IsZero() {
 		return expiry

@@ -61,8 +61,8 @@ func TestExpiryAndLockRules(t *testing.T) {
 				}
 				return accounttest.Start.Add(time.Duration(days) * account.Day)
 			}
-			if !s.Expiry().Equal(on(tt.expires)) || !s.WarnFrom().Equal(on(tt.warned)) {
-				t.Errorf("%s: expires %v, warned of from %v", name, s.Expiry(), s.WarnFrom())
+			if !s.Expiry().Equal(on(tt.expires)) || !s.ExpiryWarnFrom().Equal(on(tt.warned)) {
+				t.Errorf("%s: expires %v, warned of from %v", name, s.Expiry(), s.ExpiryWarnFrom())
 			}
 		}
 	}

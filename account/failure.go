@@ -62,7 +62,7 @@ func (c Credential) RotationBlocker(l lockout.Ledger, by lockout.Initiator, now 
 	switch {
 	case c.RotationMethod == MethodNone:
 		return NoWay
-	case c.Shared:
+	case c.UserSharedWithOtherEntry:
 		return SharedAccount
 	case c.Integration.ForeignPodErr != nil:
 		return DirectoryForbids

@@ -42,7 +42,7 @@ func TestRotationBlocker(t *testing.T) {
 	var (
 		directory = single(known)
 		self      = account.Credential{RotationMethod: account.MethodSelf, Current: known}
-		shared    = account.Credential{RotationMethod: account.MethodDirectory, Current: known, Shared: true}
+		shared    = account.Credential{RotationMethod: account.MethodDirectory, Current: known, UserSharedWithOtherEntry: true}
 
 		clean     lockout.Ledger
 		inFlight  = clean.WithCharge(accounttest.Login("x", now))
@@ -117,7 +117,7 @@ func TestWaitForValidPasswordBacksOff(t *testing.T) {
 	c.Policy.CheckPeriod = 6 * time.Minute
 
 	now := accounttest.Start
-	untilCheck := c.Policy.NextSlot("", now).Sub(now)
+	untilCheck := c.Policy.NextCheckSlot("", now).Sub(now)
 	for _, want := range []time.Duration{time.Minute, 2 * time.Minute, 4 * time.Minute, untilCheck} {
 		c = c.AfterUnverifiedChange(false, now).WithSettleBackoff(1, now).WithCandidateBackoff(1, now)
 		if got := c.Progress.SettleBackoff.NotBefore.Sub(now); got != want {

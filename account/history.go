@@ -49,9 +49,9 @@ type Event struct {
 	Reason            Reason       `json:"reason"`
 	CredentialVersion int          `json:"credential_version"`
 	Actor             string       `json:"actor"`
-	Entity            Entity       `json:"entity,omitzero"`
-	Result            AuditResult  `json:"result,omitempty"`  // set only for a rotation
-	Account           string       `json:"account,omitempty"` // the user whose password or roles changed
+	ActorEntity       Entity       `json:"entity,omitzero"`
+	RotationResult    AuditResult  `json:"result,omitempty"`  // set only for a rotation
+	Username          string       `json:"account,omitempty"` // the user whose password or roles changed
 	Roles             *RolesChange `json:"roles,omitempty"`
 }
 
@@ -129,20 +129,20 @@ func EventsOf(before, after Snapshot, reported ReportedState, change RecordUpdat
 		Kind:              kindOf(before, after, change),
 		CredentialVersion: after.Integration.CredentialVersion,
 		Actor:             change.Actor,
-		Entity:            change.Entity,
-		Result:            change.Result,
-		Account:           change.Account,
+		ActorEntity:       change.ActorEntity,
+		RotationResult:    change.RotationResult,
+		Username:          change.Username,
 	})
 	return list.events
 }
 
 // unrecordedEvents returns the events that have happened between the stored status and now.
 func unrecordedEvents(s Snapshot, now time.Time) eventList {
-	list := eventList{state: s.EffectiveRecord().Reported}
+	list := eventList{latestState: s.EffectiveRecord().ReportedState}
 	byEngine := func(next ReportedState, at time.Time) Event {
 		return Event{
 			Time:              at,
-			Kind:              timeDrivenEventKind(list.state, next),
+			Kind:              timeDrivenEventKind(list.latestState, next),
 			CredentialVersion: s.Integration.CredentialVersion,
 			Actor:             ActorEngine,
 		}
@@ -154,10 +154,10 @@ func unrecordedEvents(s Snapshot, now time.Time) eventList {
 	// login, the event names that reader.
 	current, _ := StateAt(s, now)
 	event := byEngine(current, s.inputsModifiedAt(now))
-	if reader := s.Refusal().reporter; reader != nil && !s.refusalRecorded() {
+	if reader := s.Refusal().firstReportedBy; reader != nil && !s.refusalRecorded() {
 		event.Kind = EventHold
 		event.Actor = reader.Actor
-		event.Entity = Entity(reader.Entity)
+		event.ActorEntity = Entity(reader.Entity)
 	}
 	list.add(current, event)
 	return list
@@ -165,14 +165,14 @@ func unrecordedEvents(s Snapshot, now time.Time) eventList {
 
 // An eventList collects the events that lead from one reported state to the next.
 type eventList struct {
-	events []Event
-	state  ReportedState // the state after the last call of add
+	events      []Event
+	latestState ReportedState // the state after the last call of add
 }
 
 // add advances the list to the next state. If that state has a higher Seq, add completes e with the transition and appends it.
 func (l *eventList) add(next ReportedState, e Event) {
-	previous := l.state
-	l.state = next
+	previous := l.latestState
+	l.latestState = next
 	if next.Seq <= previous.Seq {
 		return
 	}

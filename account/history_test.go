@@ -31,7 +31,7 @@ type eventCase struct {
 func refusedNow(day int) accounttest.Change {
 	return func(s *account.Snapshot) {
 		at := accounttest.Start.Add(time.Duration(day) * account.Day)
-		c := lockout.Charge{ID: "x", By: lockout.ByEngine, Subject: s.Integration.Subject(), Time: at, Deadline: at}
+		c := lockout.Charge{ID: "x", By: lockout.ByEngine, Subject: s.Integration.Subject(), Time: at, SendDeadline: at}
 		s.Ledger = s.Ledger.WithCharge(c).AfterFailedLogin(c, lockout.ChargeRefused, at)
 		s.Record.LastLoginResult, s.Record.LastCheck = account.LoginRefused, at
 	}
@@ -181,9 +181,9 @@ func TestEventsOf(t *testing.T) {
 			}
 
 			if len(tt.before) > 0 && before.Policy.Modified.IsZero() && before.ConfigModified.IsZero() || !before.Integration.PausedUntil.IsZero() {
-				before.Record.Reported = account.StateAfter(accounttest.Snapshot(), before, accounttest.Start.Add(time.Hour)) // the state stored at that time
+				before.Record.ReportedState = account.StateAfter(accounttest.Snapshot(), before, accounttest.Start.Add(time.Hour)) // the state stored at that time
 				if before.Record.LastLoginResult == account.LoginRefused {
-					before.Record.Reported = account.StateAfter(accounttest.Snapshot(), before, accounttest.Start.Add(account.Day))
+					before.Record.ReportedState = account.StateAfter(accounttest.Snapshot(), before, accounttest.Start.Add(account.Day))
 				}
 			}
 
@@ -202,15 +202,15 @@ func TestEventsOf(t *testing.T) {
 			var got []string
 			for i, e := range events {
 				got = append(got, brief(e))
-				if e.Seq != before.Record.Reported.Seq+int64(i)+1 {
-					t.Errorf("number %d after %d", e.Seq, before.Record.Reported.Seq)
+				if e.Seq != before.Record.ReportedState.Seq+int64(i)+1 {
+					t.Errorf("number %d after %d", e.Seq, before.Record.ReportedState.Seq)
 				}
 			}
 
 			if !slices.Equal(got, tt.want) {
 				t.Errorf("got  %q\nwant %q", got, tt.want)
 			}
-			if last := before.Record.Reported.Seq + int64(len(events)); last != shown.Seq {
+			if last := before.Record.ReportedState.Seq + int64(len(events)); last != shown.Seq {
 				t.Errorf("the last event is %d, event_seq %d", last, shown.Seq)
 			}
 		})
@@ -251,7 +251,7 @@ func TestCreationEmitsOneEvent(t *testing.T) {
 	predecessor := accounttest.Snapshot()
 	predecessor.Integration.ID = "older"
 	predecessor.Record.Subject.IntegrationID = "older"
-	predecessor.Record.Reported.Seq = 40
+	predecessor.Record.ReportedState.Seq = 40
 
 	for name, before := range map[string]account.Snapshot{"none before": {}, "one of the same name": predecessor} {
 		events := account.EventsOf(before, created, account.FirstState(created, at), change)

@@ -60,7 +60,7 @@ func AllowRelease(s Snapshot, countReset, outageEnded bool, now time.Time) locko
 // releaseInitiator returns the initiator of a release's login. That is normally ByRelease, which may not use the account's last attempt. If
 // the login continues a rotation, the engine would send it anyway, so it is ByOperator, unless Oracle has refused the new password.
 func (s Snapshot) releaseInitiator() lockout.Initiator {
-	if r := s.Integration.Rotation; s.ChecksBarred() && (r.Phase != PhaseUnverified || r.Refusals == 0) {
+	if r := s.Integration.Rotation; s.ChecksBarred() && (r.Phase != PhaseUnverified || r.NewPasswordRefusals == 0) {
 		return lockout.ByOperator
 	}
 	return lockout.ByRelease

@@ -14,8 +14,8 @@ type Integration struct {
 	// ID is new each time an integration is created, so that results for a deleted integration never apply to one with the same name.
 	ID                string
 	CredentialVersion int
-	// BecameCurrent is when this user name and password were stored.
-	BecameCurrent time.Time
+	// CredentialStoredAt is when this user name and password were stored.
+	CredentialStoredAt time.Time
 	// LoginRevision changes with every setting that affects the login. A check's result applies to one revision only.
 	LoginRevision int64
 	ServerURL     string
@@ -48,13 +48,13 @@ func (i Integration) Subject() lockout.Subject {
 // Account returns the ID of the integration's Oracle user.
 func (i Integration) Account() ID { return IDOf(i.Username, i.ServerURL) }
 
-// DirectoryForbids returns why the directory's settings do not let it set this user's password, or nil.
-func (i Integration) DirectoryForbids() error { return cmp.Or(i.NotServedErr, i.ForeignPodErr) }
+// DirectoryPermissionError returns why the directory's settings do not let it set this user's password, or nil.
+func (i Integration) DirectoryPermissionError() error { return cmp.Or(i.NotServedErr, i.ForeignPodErr) }
 
 // Rotatable reports whether the engine has a way to set the password, and may use it for this user.
 func (i Integration) Rotatable() bool {
 	r := i.Rotation
-	return r.Method != MethodNone && r.AnyPasswordWorked && !r.UserSharedWithDirectory && !i.NoPassword && i.DirectoryForbids() == nil
+	return r.Method != MethodNone && r.AnyPasswordWorked && !r.UserSharedWithDirectory && !i.NoPassword && i.DirectoryPermissionError() == nil
 }
 
 // SelectedModuleProbes returns the requests with which a check probes the selected modules.

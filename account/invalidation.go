@@ -11,10 +11,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// An Invalidation is the last attempt to give a user a password that nobody knows.
-type Invalidation struct {
-	Time   time.Time   `json:"time"` // when the attempt began
-	Result AuditResult `json:"result"`
+// An InvalidationAttempt is the last attempt to give a user a password that nobody knows.
+type InvalidationAttempt struct {
+	BeganAt time.Time   `json:"time"` // when the attempt began
+	Result  AuditResult `json:"result"`
 }
 
 // A FormerUser is an Oracle user whose password an integration no longer holds. A password that applications read may still log in.
@@ -26,8 +26,8 @@ type FormerUser struct {
 	ReplacedOnServerURL string `json:"replaced_on,omitempty"`
 	// NeverLoggedIn is set for a standby whose stored password never worked. Nothing proves that such a user belonged to the integration, so
 	// the engine never resets its password.
-	NeverLoggedIn bool         `json:"never_logged_in,omitempty"`
-	Invalidation  Invalidation `json:"invalidation,omitzero"`
+	NeverLoggedIn    bool                `json:"never_logged_in,omitempty"`
+	LastInvalidation InvalidationAttempt `json:"invalidation,omitzero"`
 	// IsOAuthClient is set if the integration held a client secret for this user instead of a password. Username is then the client ID, and
 	// ReplacedOnServerURL is the identity domain's URL.
 	IsOAuthClient bool `json:"client,omitempty"`
@@ -98,9 +98,9 @@ func AllInvalidated(resets []UserResetReport) bool {
 type ResetTarget struct {
 	FormerUser
 	Integration         Integration // with Username set to this user
-	Current             bool        // the integration still uses this user, but only with tokens
+	UsedByIntegration   bool        // the integration still uses this user, but only with tokens
 	PasswordNeverStored bool        // the integration never held a password of this user
-	ForgottenByOperator bool        // an operator has told the engine to leave the user alone
+	PasswordResetWaived bool        // an operator has told the engine to leave the user alone
 	UsedByOtherEntry    bool        // another integration or a directory logs in as this user
 	Ledger              lockout.Ledger
 	LoginsEnded         bool // the pod seems to have ended password logins, so no login can verify the reset
@@ -115,9 +115,9 @@ func (t ResetTarget) PlanReset(since time.Time) UserResetReport {
 	}
 
 	// Skip a user that does not belong to this integration alone, or that may never have belonged to it.
-	replacedSinceLeaving := !t.Current && t.Ledger.PasswordReplacedAfter(t.RemovedAt)
+	replacedSinceLeaving := !t.UsedByIntegration && t.Ledger.PasswordReplacedAfter(t.RemovedAt)
 	switch {
-	case t.ForgottenByOperator:
+	case t.PasswordResetWaived:
 		return skip(complete, "was released by an operator and was not reset, so Oracle may accept a password that Vault does not hold")
 	case replacedSinceLeaving && (t.UsedByOtherEntry || t.ReplacedOnServerURL != ""):
 		return skip(complete, "was not reset, because it has got another password since it left this integration")
@@ -133,10 +133,10 @@ func (t ResetTarget) PlanReset(since time.Time) UserResetReport {
 	}
 
 	// An earlier invalidation makes a reset unnecessary, unless somebody has set another password since.
-	invalidated := t.Invalidation.Result == ResultVerified && !t.Invalidation.Time.Before(since)
+	invalidated := t.LastInvalidation.Result == ResultVerified && !t.LastInvalidation.BeganAt.Before(since)
 	if invalidated && !t.Ledger.PasswordChangedSinceLogin() {
 		return t.newReport(ResetAlreadyInvalidated, complete,
-			fmt.Sprintf("the password of %s was invalidated at %s", t.Username, clock.Stamp(t.Invalidation.Time)))
+			fmt.Sprintf("the password of %s was invalidated at %s", t.Username, clock.Stamp(t.LastInvalidation.BeganAt)))
 	}
 
 	// Only a directory can reset the password.
@@ -146,8 +146,8 @@ func (t ResetTarget) PlanReset(since time.Time) UserResetReport {
 	case i.Directory == "":
 		return skip(incomplete, "was not reset, because there is no directory, so its old password may still log in: "+
 			"reset it in Fusion, then %s", t.forgetUserAdvice())
-	case i.DirectoryForbids() != nil:
-		return skip(incomplete, "was not reset, so its old password may still log in (directory: %v)", i.DirectoryForbids())
+	case i.DirectoryPermissionError() != nil:
+		return skip(incomplete, "was not reset, so its old password may still log in (directory: %v)", i.DirectoryPermissionError())
 	case i.DirectoryState == DirectoryHeld, i.DirectoryState == DirectoryRejected:
 		return t.newReport(ResetWouldInvalidate, incomplete, fmt.Sprintf("the password of %s cannot be reset while the directory cannot log in: "+
 			"for the next step, run `vault read MOUNT/directories/%s`", t.Username, i.Directory))
@@ -182,7 +182,7 @@ func forgetAdvice(integration, username string) string {
 
 // FailedReport returns the result for a user whose password was not set.
 func (t ResetTarget) FailedReport(why RotationFailure, detail string) UserResetReport {
-	if why == NoSuchUser && !t.Current {
+	if why == NoSuchUser && !t.UsedByIntegration {
 		return t.newReport(ResetSkipped, true, t.Username+" was not reset, because the directory has no such user")
 	}
 	if detail != "" {

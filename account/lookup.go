@@ -32,22 +32,22 @@ func (s Snapshot) AccountsToLookUp(since, now time.Time) []Snapshot {
 // values with == to recognize a change that has already made a check due.
 type LookupChange struct {
 	lastCheckLookupAt time.Time // when the directory was last asked by a check
-	facts             accountFacts
+	blockers          loginBlockers
 	passwordSetAt     time.Time
-	failures          int // the count of failed logins if only that count has changed, and otherwise 0
+	failedLoginCount  int // the count of failed logins if only that count has changed, and otherwise 0
 }
 
-// OnlyFailures reports whether the lookup differs from the stored report only by a higher count of failed logins.
-func (c LookupChange) OnlyFailures() bool { return c.failures > 0 }
+// OnlyMoreFailedLogins reports whether the lookup differs from the stored report only by a higher count of failed logins.
+func (c LookupChange) OnlyMoreFailedLogins() bool { return c.failedLoginCount > 0 }
 
-// accountFacts holds the parts of a directory's report that decide whether Oracle accepts a login.
-type accountFacts struct {
+// loginBlockers holds the parts of a directory's report that decide whether Oracle accepts a login.
+type loginBlockers struct {
 	missing, inactive, locked, expired, mustChange bool
 	lockedSince                                    time.Time
 }
 
-func factsOf(status oracle.UserStatus) accountFacts {
-	return accountFacts{
+func loginBlockersOf(status oracle.UserStatus) loginBlockers {
+	return loginBlockers{
 		missing:     status.Found == oracle.No,
 		inactive:    status.Active == oracle.No,
 		locked:      status.Locked == oracle.Yes,
@@ -73,12 +73,12 @@ func (s Snapshot) ChangeSinceCheck(status oracle.UserStatus, afterStart bool) (c
 	last, observed, known := s.UserStatus()
 	change = LookupChange{
 		lastCheckLookupAt: observed.UTC(),
-		facts:             factsOf(status),
+		blockers:          loginBlockersOf(status),
 		passwordSetAt:     status.PasswordSetAt.UTC(),
 	}
 	// The last check stored no report if the directory did not answer. Use the check's own time, so that the same difference counts as a new
 	// change and makes another check due.
-	if s.EffectiveRecord().DirectorySilent {
+	if s.EffectiveRecord().DirectoryAnswerMissing {
 		change.lastCheckLookupAt = s.EffectiveRecord().SlotComputedAt.UTC()
 	}
 
@@ -90,12 +90,12 @@ func (s Snapshot) ChangeSinceCheck(status oracle.UserStatus, afterStart bool) (c
 	unverifiedDate := afterStart && s.Ledger.PasswordDateChanged(status) && s.EffectiveRecord().LastLoginResult == LoginAccepted
 	// If the directory did not answer the last check, the status stopped showing the problems that it had reported. A problem that persists
 	// needs a check to appear again.
-	forgotten := s.EffectiveRecord().DirectorySilent && change.facts != accountFacts{}
+	forgotten := s.EffectiveRecord().DirectoryAnswerMissing && change.blockers != loginBlockers{}
 	switch {
-	case change.facts != factsOf(last), otherDate, unverifiedDate, forgotten:
+	case change.blockers != loginBlockersOf(last), otherDate, unverifiedDate, forgotten:
 		return change, true
 	case failuresOf(status) > failuresOf(last):
-		change.failures = failuresOf(status)
+		change.failedLoginCount = failuresOf(status)
 		return change, true
 	}
 	return change, false

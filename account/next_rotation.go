@@ -22,12 +22,12 @@ const (
 // RotationBasis holds the facts about an entry that, together with its policy, determine the time of the next rotation.
 type RotationBasis struct {
 	EntryName string
-	// CurrentSince is when a rotation, write or import made the stored credential current. If it is zero, no rotation is scheduled.
-	CurrentSince time.Time
-	// MadeCurrentByRotation is true if CurrentSince is the time of a rotation. The password's age then counts from CurrentSince, even if
+	// PasswordCurrentSince is when a rotation, write or import made the stored credential current. If it is zero, no rotation is scheduled.
+	PasswordCurrentSince time.Time
+	// MadeCurrentByRotation is true if PasswordCurrentSince is the time of a rotation. The password's age then counts from PasswordCurrentSince, even if
 	// PasswordSetAt is earlier.
 	MadeCurrentByRotation bool
-	// PasswordSetAt is when the stored password was set in Oracle. If it is zero, CurrentSince is used instead.
+	// PasswordSetAt is when the stored password was set in Oracle. If it is zero, PasswordCurrentSince is used instead.
 	PasswordSetAt time.Time
 	// Expiry is when the stored password expires, or zero if it never does.
 	Expiry time.Time
@@ -45,22 +45,22 @@ type RotationBasis struct {
 // a manual one. A hash of the name staggers the rotations: they run early by up to a tenth of the period or of rotate_before_expiry, or
 // late by up to a tenth of the gap between cron times.
 func (p Policy) NextRotation(b RotationBasis, now time.Time) time.Time {
-	if p.DisableAutomatedRotation || b.CurrentSince.IsZero() {
+	if p.DisableAutomatedRotation || b.PasswordCurrentSince.IsZero() {
 		return time.Time{}
 	}
 
-	// If a clock that was ahead wrote CurrentSince, the password's age is unknown. Treat the password as very old, so that it is rotated at
+	// If a clock that was ahead wrote PasswordCurrentSince, the password's age is unknown. Treat the password as very old, so that it is rotated at
 	// once.
-	earliest := clock.Later(b.CurrentSince, b.NotBefore)
-	if b.CurrentSince.After(now.Add(clock.MaxStep)) {
+	earliest := clock.Later(b.PasswordCurrentSince, b.NotBefore)
+	if b.PasswordCurrentSince.After(now.Add(clock.MaxStep)) {
 		earliest = clock.Later(now, b.NotBefore)
-		b.CurrentSince = now.Add(-MaxPeriod)
+		b.PasswordCurrentSince = now.Add(-MaxPeriod)
 		if !b.Expiry.IsZero() {
 			b.Expiry = now
 		}
 	}
 
-	next := earliestNonZero(p.byPeriod(b), p.byCron(b, clock.Later(now, b.NotBefore)), p.byExpiry(b), p.byStandbyExpiry(b))
+	next := earliestNonZero(p.rotationDueByPeriod(b), p.rotationDueByCron(b, clock.Later(now, b.NotBefore)), p.rotationDueByExpiry(b), p.rotationDueByStandbyExpiry(b))
 	if next.IsZero() {
 		return next
 	}
@@ -90,20 +90,20 @@ func (p Policy) RotationDue(next, now time.Time) bool {
 	return cronTimePassed && onlyOffsetLeft
 }
 
-// byPeriod returns when rotation_period makes a rotation due, or zero if the policy has no period. The period counts from when the password
+// rotationDueByPeriod returns when rotation_period makes a rotation due, or zero if the policy has no period. The period counts from when the password
 // was stored, so a password that was already old then could expire first. Such a password is rotated before its expiry instead.
-func (p Policy) byPeriod(b RotationBasis) time.Time {
+func (p Policy) rotationDueByPeriod(b RotationBasis) time.Time {
 	if p.RotationPeriod == 0 {
 		return time.Time{}
 	}
-	next := b.CurrentSince.Add(p.RotationPeriod - rotationOffset(b.EntryName, p.RotationPeriod/spreadDivisor))
+	next := b.PasswordCurrentSince.Add(p.RotationPeriod - rotationOffset(b.EntryName, p.RotationPeriod/spreadDivisor))
 	if p.RotateBeforeExpiry != 0 {
 		return next
 	}
 
 	// A password that was stored within firstRotationLead of its expiry is left for a person to replace, because storing a password must not
 	// cause its immediate rotation.
-	storedInTime := func(expiry time.Time) bool { return expiry.Sub(b.CurrentSince) > firstRotationLead }
+	storedInTime := func(expiry time.Time) bool { return expiry.Sub(b.PasswordCurrentSince) > firstRotationLead }
 	lead := firstRotationLead + rotationOffset(b.EntryName, firstRotationLead/spreadDivisor)
 	if !b.PasswordGenerated && storedInTime(b.Expiry) {
 		next = clock.Earlier(next, b.Expiry.Add(-lead))
@@ -114,15 +114,15 @@ func (p Policy) byPeriod(b RotationBasis) time.Time {
 	return next
 }
 
-// byCron returns the first cron time after the last rotation, plus a small offset that staggers the integrations. If the policy has a
+// rotationDueByCron returns the first cron time after the last rotation, plus a small offset that staggers the integrations. If the policy has a
 // rotation window, it skips cron times whose window closed before from. The offset always fits in the window.
-func (p Policy) byCron(b RotationBasis, from time.Time) time.Time {
+func (p Policy) rotationDueByCron(b RotationBasis, from time.Time) time.Time {
 	schedule, err := ParseCron(p.RotationSchedule)
 	if err != nil {
 		return time.Time{}
 	}
 
-	after := b.CurrentSince
+	after := b.PasswordCurrentSince
 	if p.RotationWindow != 0 {
 		after = clock.Later(after, from.Add(-p.RotationWindow))
 	}
@@ -156,23 +156,23 @@ func lastTryBefore(end, now time.Time) time.Time {
 	return last.UTC()
 }
 
-// byExpiry returns when rotate_before_expiry makes a rotation due, or zero if it does not apply. Two rules keep a new password from being
+// rotationDueByExpiry returns when rotate_before_expiry makes a rotation due, or zero if it does not apply. Two rules keep a new password from being
 // due again at once: its lifetime counts from its rotation, and a short-lived password is rotated halfway through.
-func (p Policy) byExpiry(b RotationBasis) time.Time {
+func (p Policy) rotationDueByExpiry(b RotationBasis) time.Time {
 	if p.RotateBeforeExpiry == 0 || b.Expiry.IsZero() {
 		return time.Time{}
 	}
 
 	set := b.PasswordSetAt
 	if set.IsZero() {
-		set = b.CurrentSince
+		set = b.PasswordCurrentSince
 	}
 	life := max(0, b.Expiry.Sub(set))
 
 	// The lifetime of a rotated password counts from the rotation, even if the directory still reports an older date.
 	expiry := b.Expiry
-	if b.MadeCurrentByRotation && set.Before(b.CurrentSince) {
-		expiry = b.CurrentSince.Add(life)
+	if b.MadeCurrentByRotation && set.Before(b.PasswordCurrentSince) {
+		expiry = b.PasswordCurrentSince.Add(life)
 	}
 
 	// A password that lives shorter than rotate_before_expiry is rotated halfway through.
@@ -186,8 +186,8 @@ func (p Policy) byExpiry(b RotationBasis) time.Time {
 	return expiry.Add(-lead - offset)
 }
 
-// byStandbyExpiry returns when rotate_before_expiry replaces the standby password of a pair.
-func (p Policy) byStandbyExpiry(b RotationBasis) time.Time {
+// rotationDueByStandbyExpiry returns when rotate_before_expiry replaces the standby password of a pair.
+func (p Policy) rotationDueByStandbyExpiry(b RotationBasis) time.Time {
 	if p.RotateBeforeExpiry == 0 || b.StandbyExpiry.IsZero() {
 		return time.Time{}
 	}
@@ -197,11 +197,11 @@ func (p Policy) byStandbyExpiry(b RotationBasis) time.Time {
 // beforeStandbyExpiry returns the standby's expiry minus lead. Applications may still be using that password after the accounts swap, so
 // it is left alone for half of its remaining lifetime, and for at least twice MaxCredentialTTL.
 func (b RotationBasis) beforeStandbyExpiry(lead time.Duration) time.Time {
-	grace := max(b.StandbyExpiry.Sub(b.CurrentSince)/2, 2*MaxCredentialTTL)
+	grace := max(b.StandbyExpiry.Sub(b.PasswordCurrentSince)/2, 2*MaxCredentialTTL)
 	if !b.MadeCurrentByRotation {
 		grace = 0
 	}
-	return clock.Later(b.StandbyExpiry.Add(-lead), b.CurrentSince.Add(grace))
+	return clock.Later(b.StandbyExpiry.Add(-lead), b.PasswordCurrentSince.Add(grace))
 }
 
 // rotationOffset hashes name to an offset below width, to stagger rotations. Unlike staggerOffset it uses SHA-256, because with FNV, names
@@ -214,8 +214,8 @@ func rotationOffset(name string, width time.Duration) time.Duration {
 	return time.Duration(binary.BigEndian.Uint64(sum[:]) % uint64(width)) //nolint:gosec // G115: the remainder is below width
 }
 
-// RotationGap returns the interval between the scheduled rotations around at, or zero if none are scheduled.
-func (p Policy) RotationGap(at time.Time) time.Duration {
+// RotationIntervalAt returns the interval between the scheduled rotations around at, or zero if none are scheduled.
+func (p Policy) RotationIntervalAt(at time.Time) time.Duration {
 	switch {
 	case p.DisableAutomatedRotation:
 		return 0

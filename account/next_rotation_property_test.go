@@ -54,11 +54,11 @@ func anyBasis(rt *rapid.T) (account.RotationBasis, time.Time) {
 	b := account.RotationBasis{EntryName: rapid.SampledFrom(someNames()).Draw(rt, "name"), MadeCurrentByRotation: rapid.Bool().Draw(rt, "rotated")}
 	b.PasswordGenerated = rapid.Bool().Draw(rt, "own")
 	year := rapid.SampledFrom([]int{1970, 2026, 2027, 2095, 2099, 9800, 9999}).Draw(rt, "year")
-	b.CurrentSince = time.Date(year, 1, 1, 0, 0, 0, 0, time.UTC).Add(drawDuration(rt, "last", 0, 364*account.Day))
-	now := b.CurrentSince.Add(drawDuration(rt, "since", 0,
+	b.PasswordCurrentSince = time.Date(year, 1, 1, 0, 0, 0, 0, time.UTC).Add(drawDuration(rt, "last", 0, 364*account.Day))
+	now := b.PasswordCurrentSince.Add(drawDuration(rt, "since", 0,
 		rapid.SampledFrom([]time.Duration{time.Hour, account.Day, 100 * 365 * account.Day}).Draw(rt, "since when")))
 	if rapid.Bool().Draw(rt, "expires") {
-		b.PasswordSetAt = b.CurrentSince.Add(-drawDuration(rt, "set", 0, 400*account.Day))
+		b.PasswordSetAt = b.PasswordCurrentSince.Add(-drawDuration(rt, "set", 0, 400*account.Day))
 		b.Expiry = b.PasswordSetAt.Add(drawDuration(rt, "life", 0, account.MaxPeriod))
 	}
 
@@ -90,8 +90,8 @@ func TestNextRotationProperties(t *testing.T) {
 		if next.IsZero() {
 			return
 		}
-		if next.Before(b.CurrentSince) {
-			rt.Fatalf("next = %v, want no earlier than the last rotation at %v", next, b.CurrentSince)
+		if next.Before(b.PasswordCurrentSince) {
+			rt.Fatalf("next = %v, want no earlier than the last rotation at %v", next, b.PasswordCurrentSince)
 		}
 		if next.Before(b.NotBefore) {
 			rt.Fatalf("next = %v, want no earlier than NotBefore, %v", next, b.NotBefore)
@@ -112,16 +112,16 @@ func TestNextRotationProperties(t *testing.T) {
 
 // checkBounds checks next against the documented limits of the policy's period, cron schedule and window.
 func checkBounds(rt *rapid.T, p account.Policy, b account.RotationBasis, now, next time.Time) {
-	from := b.CurrentSince
+	from := b.PasswordCurrentSince
 	if b.NotBefore.After(from) {
 		from = b.NotBefore
 	}
 
 	if p.RotationPeriod > 0 && p.RotateBeforeExpiry == 0 {
-		ideal := b.CurrentSince.Add(p.RotationPeriod)
+		ideal := b.PasswordCurrentSince.Add(p.RotationPeriod)
 		earliest := ideal.Add(-p.RotationPeriod / 10)
 		const lead = 3 * account.Day
-		if latest := b.Expiry.Add(-lead); !b.PasswordGenerated && latest.After(b.CurrentSince) {
+		if latest := b.Expiry.Add(-lead); !b.PasswordGenerated && latest.After(b.PasswordCurrentSince) {
 			ideal = clock.Earlier(ideal, latest)
 			earliest = clock.Earlier(earliest, latest.Add(-lead/10))
 		}
@@ -168,11 +168,11 @@ func nextByWalking(rt *rapid.T, p account.Policy, b account.RotationBasis, now t
 	bare := p
 	bare.RotationWindow = 0
 
-	for slot := after(b.CurrentSince); ; slot = after(slot) {
+	for slot := after(b.PasswordCurrentSince); ; slot = after(slot) {
 		if p.RotationWindow > 0 && !slot.Add(p.RotationWindow).After(from) {
 			continue
 		}
-		at := bare.NextRotation(account.RotationBasis{EntryName: b.EntryName, CurrentSince: slot.Add(-time.Second)}, slot)
+		at := bare.NextRotation(account.RotationBasis{EntryName: b.EntryName, PasswordCurrentSince: slot.Add(-time.Second)}, slot)
 		if at.Before(b.NotBefore) {
 			return b.NotBefore
 		}
@@ -185,11 +185,11 @@ func TestNextRotationMatchesSlotBySlotSearch(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(rt *rapid.T) {
 		b, _ := anyBasis(rt)
-		b.CurrentSince = accounttest.Start.Add(drawDuration(rt, "last", 0, account.Day))
+		b.PasswordCurrentSince = accounttest.Start.Add(drawDuration(rt, "last", 0, account.Day))
 		b.PasswordSetAt = time.Time{}
 		b.Expiry = time.Time{}
 		p := rotatingBy(rapid.SampledFrom(crons[1:9]).Draw(rt, "cron"), drawDuration(rt, "window", time.Hour, 3*account.Day))
-		now := b.CurrentSince.Add(drawDuration(rt, "since", 0, 40*account.Day))
+		now := b.PasswordCurrentSince.Add(drawDuration(rt, "since", 0, 40*account.Day))
 		b.NotBefore = time.Time{}
 		if rapid.Bool().Draw(rt, "is held back") {
 			b.NotBefore = now.Add(drawDuration(rt, "not before", -account.Day, 5*account.Day))
@@ -208,7 +208,7 @@ func TestNextRotationNeverMovesBack(t *testing.T) {
 		p := anyRotation(rt)
 		b, now := anyBasis(rt)
 		if rapid.IntRange(0, 3).Draw(rt, "clock") == 0 {
-			now = b.CurrentSince.Add(-drawDuration(rt, "clock behind", 0, 30*account.Day))
+			now = b.PasswordCurrentSince.Add(-drawDuration(rt, "clock behind", 0, 30*account.Day))
 		}
 		next := p.NextRotation(b, now)
 		due := rotationDue(p, b, now)
@@ -220,7 +220,7 @@ func TestNextRotationNeverMovesBack(t *testing.T) {
 		}
 
 		// A due rotation stays due, unless its window can close or the clock is behind the last rotation.
-		if p.RotationWindow != 0 || !now.After(b.CurrentSince) {
+		if p.RotationWindow != 0 || !now.After(b.PasswordCurrentSince) {
 			return
 		}
 		if due && !rotationDue(p, b, later) {
@@ -240,10 +240,10 @@ func TestRotationsAreNeverBackToBack(t *testing.T) {
 		if next.IsZero() || p.RotationSchedule != "" {
 			return
 		}
-		b.CurrentSince, b.MadeCurrentByRotation, b.NotBefore = next, true, time.Time{}
+		b.PasswordCurrentSince, b.MadeCurrentByRotation, b.NotBefore = next, true, time.Time{}
 		life := b.Expiry.Sub(b.PasswordSetAt)
 		if rapid.Bool().Draw(rt, "the directory shows it") && !b.PasswordSetAt.IsZero() {
-			b.PasswordSetAt, b.Expiry = b.CurrentSince, b.CurrentSince.Add(life)
+			b.PasswordSetAt, b.Expiry = b.PasswordCurrentSince, b.PasswordCurrentSince.Add(life)
 		}
 
 		shortest := account.MinPeriod * 9 / 10
@@ -262,7 +262,7 @@ func TestRotationGapProperties(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		p := anyRotation(rt)
 		b, _ := anyBasis(rt)
-		gap := p.RotationGap(b.CurrentSince)
+		gap := p.RotationIntervalAt(b.PasswordCurrentSince)
 		if (gap == 0) != (p.RotationScheduleKey() == "") || gap != 0 && gap < account.MinPeriod {
 			rt.Fatalf("the gap is %v", gap)
 		}
@@ -272,10 +272,10 @@ func TestRotationGapProperties(t *testing.T) {
 		}
 		after := slotsOf(rt, p.RotationSchedule)
 
-		next := after(b.CurrentSince)
+		next := after(b.PasswordCurrentSince)
 		before := next.Add(-gap)
-		if before.After(b.CurrentSince) || !after(before.Add(-time.Second)).Equal(before) || !after(before).Equal(next) {
-			rt.Fatalf("around %v the gap is %v, and the next slot %v", b.CurrentSince, gap, next)
+		if before.After(b.PasswordCurrentSince) || !after(before.Add(-time.Second)).Equal(before) || !after(before).Equal(next) {
+			rt.Fatalf("around %v the gap is %v, and the next slot %v", b.PasswordCurrentSince, gap, next)
 		}
 	})
 }
@@ -288,7 +288,7 @@ func TestRotationsSpreadEvenly(t *testing.T) {
 		for _, form := range []string{"int-%d", "%05d", "INT_%04X", "gl-%d-prod"} {
 			var counts [parts]int
 			for _, name := range names(form, n) {
-				next := rotatingEvery(period).NextRotation(account.RotationBasis{EntryName: name, CurrentSince: accounttest.Start}, accounttest.Start)
+				next := rotatingEvery(period).NextRotation(account.RotationBasis{EntryName: name, PasswordCurrentSince: accounttest.Start}, accounttest.Start)
 				counts[int64(accounttest.Start.Add(period).Sub(next))/(int64(period)/10/parts+1)]++
 			}
 

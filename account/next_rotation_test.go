@@ -85,9 +85,9 @@ func early(p rotationCase, at time.Time, tenthOf time.Duration) rotationCase {
 
 func TestNextRotation(t *testing.T) {
 	t.Parallel()
-	at := func(last time.Time) account.RotationBasis { return account.RotationBasis{CurrentSince: last} }
+	at := func(last time.Time) account.RotationBasis { return account.RotationBasis{PasswordCurrentSince: last} }
 	pausedUntil := func(end time.Time) account.RotationBasis {
-		return account.RotationBasis{CurrentSince: accounttest.Start, NotBefore: end}
+		return account.RotationBasis{PasswordCurrentSince: accounttest.Start, NotBefore: end}
 	}
 	night, nightWindow := rotatingBy("0 2 * * *", 0), rotatingBy("0 2 * * *", time.Hour)
 	weekdays := rotatingBy("0 2 * * 1-5", 0)
@@ -183,7 +183,7 @@ func TestNextRotationBeforeExpiry(t *testing.T) {
 
 	// lives returns the basis for a password that was set the given time before Start and has the given lifetime.
 	lives := func(before, life time.Duration) account.RotationBasis {
-		return account.RotationBasis{CurrentSince: accounttest.Start, PasswordSetAt: accounttest.Start.Add(-before),
+		return account.RotationBasis{PasswordCurrentSince: accounttest.Start, PasswordSetAt: accounttest.Start.Add(-before),
 			Expiry: accounttest.Start.Add(life - before)}
 	}
 	ofRotation := func(b account.RotationBasis) account.RotationBasis {
@@ -207,9 +207,9 @@ func TestNextRotationBeforeExpiry(t *testing.T) {
 		"a password that expires": early(rotationCase{policy: before, basis: lives(0, 90*day), now: accounttest.Start},
 			accounttest.Start.Add(76*day), fortnight),
 		"a password that never does": {policy: before,
-			basis: account.RotationBasis{CurrentSince: accounttest.Start, PasswordSetAt: accounttest.Start}, now: accounttest.Start},
+			basis: account.RotationBasis{PasswordCurrentSince: accounttest.Start, PasswordSetAt: accounttest.Start}, now: accounttest.Start},
 		"a password whose age nobody knows": early(rotationCase{
-			policy: before, basis: account.RotationBasis{CurrentSince: accounttest.Start, Expiry: accounttest.Start.Add(90 * day)},
+			policy: before, basis: account.RotationBasis{PasswordCurrentSince: accounttest.Start, Expiry: accounttest.Start.Add(90 * day)},
 			now: accounttest.Start,
 		}, accounttest.Start.Add(76*day), fortnight),
 		"an expiry without rotate_before_expiry": {policy: account.DefaultPolicy(), basis: lives(0, 90*day), now: accounttest.Start.Add(91 * day)},
@@ -225,7 +225,7 @@ func TestNextRotationBeforeExpiry(t *testing.T) {
 		"imported near its end, in a pause": {
 			policy: before,
 			basis: account.RotationBasis{
-				CurrentSince: accounttest.Start, PasswordSetAt: accounttest.Start.Add(-80 * day), Expiry: accounttest.Start.Add(10 * day),
+				PasswordCurrentSince: accounttest.Start, PasswordSetAt: accounttest.Start.Add(-80 * day), Expiry: accounttest.Start.Add(10 * day),
 				NotBefore: accounttest.Start.Add(day),
 			},
 			now: accounttest.Start, first: accounttest.Start.Add(day),
@@ -248,7 +248,7 @@ func TestNextRotationBeforeExpiry(t *testing.T) {
 		"a life that ended before it began": {
 			policy: before,
 			basis: account.RotationBasis{
-				CurrentSince: accounttest.Start, PasswordSetAt: accounttest.Start.Add(day), Expiry: accounttest.Start.Add(-day),
+				PasswordCurrentSince: accounttest.Start, PasswordSetAt: accounttest.Start.Add(day), Expiry: accounttest.Start.Add(-day),
 			},
 			now: accounttest.Start, first: accounttest.Start,
 		},
@@ -260,12 +260,12 @@ func TestNextRotationBeforeExpiry(t *testing.T) {
 		}, accounttest.Start.Add(86*day), fortnight),
 		"rotated, and nobody knows when it was set": early(rotationCase{
 			policy: before,
-			basis:  ofRotation(account.RotationBasis{CurrentSince: accounttest.Start, Expiry: accounttest.Start.Add(90 * day)}),
+			basis:  ofRotation(account.RotationBasis{PasswordCurrentSince: accounttest.Start, Expiry: accounttest.Start.Add(90 * day)}),
 			now:    accounttest.Start,
 		}, accounttest.Start.Add(76*day), fortnight),
 		"rotated, and it never expires": {
 			policy: before,
-			basis:  ofRotation(account.RotationBasis{CurrentSince: accounttest.Start, PasswordSetAt: accounttest.Start.Add(-90 * day)}),
+			basis:  ofRotation(account.RotationBasis{PasswordCurrentSince: accounttest.Start, PasswordSetAt: accounttest.Start.Add(-90 * day)}),
 			now:    accounttest.Start,
 		},
 		"rotated, and the directory is slow": early(rotationCase{
@@ -289,7 +289,7 @@ func TestNextRotationBeforeExpiry(t *testing.T) {
 		"set when time began": early(rotationCase{
 			policy: before,
 			basis: account.RotationBasis{
-				CurrentSince: accounttest.Start, PasswordSetAt: time.Unix(-1<<40, 0), Expiry: accounttest.Start.Add(90 * day),
+				PasswordCurrentSince: accounttest.Start, PasswordSetAt: time.Unix(-1<<40, 0), Expiry: accounttest.Start.Add(90 * day),
 			},
 			now: accounttest.Start,
 		}, accounttest.Start.Add(76*day), fortnight),
@@ -307,12 +307,12 @@ func TestNextRotationBeforeExpiry(t *testing.T) {
 // window.
 func TestNextRotationAfterFutureTimestamp(t *testing.T) {
 	t.Parallel()
-	ahead := account.RotationBasis{CurrentSince: accounttest.Start.Add(5 * 365 * account.Day), MadeCurrentByRotation: true}
-	ahead.PasswordSetAt, ahead.Expiry = ahead.CurrentSince, ahead.CurrentSince.Add(90*account.Day)
+	ahead := account.RotationBasis{PasswordCurrentSince: accounttest.Start.Add(5 * 365 * account.Day), MadeCurrentByRotation: true}
+	ahead.PasswordSetAt, ahead.Expiry = ahead.PasswordCurrentSince, ahead.PasswordCurrentSince.Add(90*account.Day)
 	paused := ahead
 	paused.NotBefore = accounttest.Start.Add(time.Hour)
-	bit := account.RotationBasis{CurrentSince: accounttest.Start.Add(5 * time.Minute)}
-	bitMore := account.RotationBasis{CurrentSince: accounttest.Start.Add(5*time.Minute + 1)}
+	bit := account.RotationBasis{PasswordCurrentSince: accounttest.Start.Add(5 * time.Minute)}
+	bitMore := account.RotationBasis{PasswordCurrentSince: accounttest.Start.Add(5*time.Minute + 1)}
 	disabled := rotatingEvery(account.Day)
 	disabled.DisableAutomatedRotation = true
 
@@ -327,7 +327,7 @@ func TestNextRotationAfterFutureTimestamp(t *testing.T) {
 		"no schedule":              {policy: account.DefaultPolicy(), basis: ahead, now: accounttest.Start},
 		"disabled":                 {policy: disabled, basis: ahead, now: accounttest.Start},
 		"a clock that differs a bit": early(rotationCase{policy: rotatingEvery(account.Day), basis: bit, now: accounttest.Start},
-			bit.CurrentSince.Add(account.Day), account.Day),
+			bit.PasswordCurrentSince.Add(account.Day), account.Day),
 		"a clock that differs more":      {policy: rotatingEvery(account.Day), basis: bitMore, now: accounttest.Start, first: accounttest.Start},
 		"a password that never expires":  {policy: rotatingBefore(account.Day), basis: bitMore, now: accounttest.Start},
 		"a bit, and a slot between both": {rotatingBy("3 6 * * *", 0), bit, accounttest.Start, on(3, 6, 3), on(3, 6, 18)},
@@ -378,7 +378,7 @@ func TestRotationGap(t *testing.T) {
 		"in the last year":                        {rotatingBy("0 2 * * *", 0), accounttest.Start.AddDate(7973, 0, 0), day},
 	}
 	for name, test := range tests {
-		if got := test.policy.RotationGap(test.at); got != test.want {
+		if got := test.policy.RotationIntervalAt(test.at); got != test.want {
 			t.Errorf("%s: %v, want %v", name, got, test.want)
 		}
 	}

@@ -13,7 +13,7 @@ import (
 
 // A RefusalOnset is the period in which Oracle began to reject a password that had worked.
 type RefusalOnset struct {
-	Password     lockout.Subject
+	Subject      lockout.Subject
 	LastLogin    time.Time
 	FirstRefusal time.Time
 }
@@ -27,7 +27,7 @@ func (s Snapshot) RefusalOnset(now time.Time) (RefusalOnset, bool) {
 	if !refusal.Charged || lastLogin.IsZero() || explained {
 		return RefusalOnset{}, false
 	}
-	return RefusalOnset{Password: s.Integration.Subject(), LastLogin: lastLogin, FirstRefusal: refusal.first}, true
+	return RefusalOnset{Subject: s.Integration.Subject(), LastLogin: lastLogin, FirstRefusal: refusal.first}, true
 }
 
 func (o RefusalOnset) overlaps(other RefusalOnset) bool {
@@ -49,10 +49,10 @@ func (s Snapshot) OutageEnded(others []RefusalRecovery, now time.Time) bool {
 	})
 }
 
-// FirstAccountToRepair returns the rejected account of a pod that an operator should repair first. If its password works again, that shows
+// PodAccountToRepairFirst returns the rejected account of a pod that an operator should repair first. If its password works again, that shows
 // the end of an outage, and releases may test the accounts that began to fail at the same time. It returns false if there is no such other
 // account.
-func FirstAccountToRepair(accounts []Snapshot, now time.Time) (Snapshot, bool) {
+func PodAccountToRepairFirst(accounts []Snapshot, now time.Time) (Snapshot, bool) {
 	type candidate struct {
 		RefusalOnset
 		index int

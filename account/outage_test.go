@@ -56,12 +56,12 @@ func TestFirstToResetIsNoUserWithAProblemOfItsOwn(t *testing.T) {
 	before := rejectedAt(0, 60)
 	after := rejectedAt(400, 460)
 
-	got, helps := account.FirstAccountToRepair([]account.Snapshot{before, after, rejectedAt(100, 160), rejectedAt(110, 170)}, minute(500))
+	got, helps := account.PodAccountToRepairFirst([]account.Snapshot{before, after, rejectedAt(100, 160), rejectedAt(110, 170)}, minute(500))
 	if want := minute(110); !helps || !got.Record.LastSuccess.Equal(want) {
 		t.Errorf("got the user who logged in at %s and %t, want %s and true", got.Record.LastSuccess, helps, want)
 	}
 
-	if _, helps := account.FirstAccountToRepair([]account.Snapshot{before, after}, minute(500)); helps {
+	if _, helps := account.PodAccountToRepairFirst([]account.Snapshot{before, after}, minute(500)); helps {
 		t.Error("got a user to reset for two unrelated rejections, want none")
 	}
 }

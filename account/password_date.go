@@ -19,23 +19,23 @@ type PasswordDate struct {
 	Source string // DateFromOperator, DateAssumed or DateFromEngine
 }
 
-// A PasswordChange says how the password of a request relates to the stored one.
-type PasswordChange int
+// A RelationToStoredPassword says how the password of a request relates to the stored one.
+type RelationToStoredPassword int
 
 // The changes of a password.
 const (
-	SamePassword      PasswordChange = iota
-	NextPassword                     // the new password replaces one that the account has had
-	CorrectedPassword                // the new password replaces one that an operator stored and that never worked
+	SamePassword      RelationToStoredPassword = iota
+	NextPassword                               // the new password replaces one that the account has had
+	CorrectedPassword                          // the new password replaces one that an operator stored and that never worked
 )
 
 // A PasswordDateInput holds the facts about a request and about the stored passwords that determine a password's date.
 type PasswordDateInput struct {
-	Change         PasswordChange
-	AccountChanged bool         // the password is for another user or pod than the stored one, or none is stored
-	Stored         PasswordDate // the date of the stored password; zero if there is none
-	PreviousSetAt  time.Time    // the date of the password before the stored one, or zero
-	RecalledDate   time.Time    // the earlier date of a password that was stored before and is stored again, or zero
+	RelationToStored RelationToStoredPassword
+	AccountChanged   bool         // the password is for another user or pod than the stored one, or none is stored
+	Stored           PasswordDate // the date of the stored password; zero if there is none
+	PreviousSetAt    time.Time    // the date of the password before the stored one, or zero
+	RecalledDate     time.Time    // the earlier date of a password that was stored before and is stored again, or zero
 
 	StatedSetAt time.Time // the password_set_time that was sent; zero if it is missing or empty
 	ResetToNow  bool      // password_set_time is null
@@ -61,9 +61,9 @@ func (r PasswordDateInput) Date(now time.Time) (PasswordDate, DateRemark) {
 	stated := PasswordDate{SetAt: r.StatedSetAt, Source: DateFromOperator}
 	repeated := sameSecond(r.StatedSetAt, r.Stored.SetAt)
 	// A stated date that repeats the stored date is still valid if the request only corrects a mistyped password, user or address.
-	stillHolds := r.Change != NextPassword && (!r.AccountChanged || r.Stored.Source == DateFromOperator)
+	stillHolds := r.RelationToStored != NextPassword && (!r.AccountChanged || r.Stored.Source == DateFromOperator)
 	predatesStored := r.StatedSetAt.Before(r.Stored.SetAt)
-	replacesStored := r.Change == NextPassword && !r.AccountChanged
+	replacesStored := r.RelationToStored == NextPassword && !r.AccountChanged
 
 	switch {
 	case r.ResetToNow:
@@ -72,9 +72,9 @@ func (r PasswordDateInput) Date(now time.Time) (PasswordDate, DateRemark) {
 		return r.defaultDate(now)
 	case repeated && stillHolds:
 		return r.Stored, NoRemark
-	case r.unchanged() && r.Stored.Source == DateFromEngine && predatesStored: // The engine set the password after the stated date.
+	case r.isSamePasswordAndAccount() && r.Stored.Source == DateFromEngine && predatesStored: // The engine set the password after the stated date.
 		return r.Stored, OwnDateKept
-	case r.unchanged() && !r.OnlyDate && r.StatedSetAt.After(r.Stored.SetAt): // The same password gets a later date.
+	case r.isSamePasswordAndAccount() && !r.OnlyDate && r.StatedSetAt.After(r.Stored.SetAt): // The same password gets a later date.
 		return stated, MadeYounger
 	case !r.AccountChanged && now.Sub(r.StatedSetAt) < Day: // A date less than a day ago is believed, since a password can change twice a day.
 		return stated, NoRemark
@@ -87,12 +87,14 @@ func (r PasswordDateInput) Date(now time.Time) (PasswordDate, DateRemark) {
 	return stated, NoRemark
 }
 
-func (r PasswordDateInput) unchanged() bool { return r.Change == SamePassword && !r.AccountChanged }
+func (r PasswordDateInput) isSamePasswordAndAccount() bool {
+	return r.RelationToStored == SamePassword && !r.AccountChanged
+}
 
 // defaultDate returns the date of the password if the request states none.
 func (r PasswordDateInput) defaultDate(now time.Time) (PasswordDate, DateRemark) {
 	switch {
-	case r.unchanged():
+	case r.isSamePasswordAndAccount():
 		return r.Stored, NoRemark
 	case !r.RecalledDate.IsZero():
 		return PasswordDate{r.RecalledDate, DateAssumed}, NoRemark
@@ -114,12 +116,12 @@ func sameSecond(a, b time.Time) bool { return a.Truncate(time.Second).Equal(b.Tr
 
 // DateInputFor returns the input for a request that states no date and replaces the account's stored password with password.
 func (p Passwords) DateInputFor(password secret.Value) PasswordDateInput {
-	r := PasswordDateInput{Change: NextPassword, PreviousSetAt: p.PreviousSetAt}
+	r := PasswordDateInput{RelationToStored: NextPassword, PreviousSetAt: p.PreviousSetAt}
 	switch {
 	case password.Equal(p.Stored):
-		r.Change = SamePassword
+		r.RelationToStored = SamePassword
 	case !p.StoredPasswordWorked && !p.Generated:
-		r.Change = CorrectedPassword
+		r.RelationToStored = CorrectedPassword
 		if password.Equal(p.Previous) { // Oracle may never have had the stored password, so the previous password keeps its date
 			r.RecalledDate = p.PreviousSetAt
 		}

@@ -108,12 +108,12 @@ func (s Snapshot) earlyCheckAfterUnlock(slot time.Time) time.Time {
 // incomplete until a check succeeds. The delay starts at a minute and doubles.
 func (s Snapshot) earlyFirstCheckRetry(slot time.Time) time.Time {
 	r := s.EffectiveRecord()
-	if !s.Integration.Rotation.StoredPasswordWorked || r.LastLoginResult != LoginNever || r.Failures == 0 {
+	if !s.Integration.Rotation.StoredPasswordWorked || r.LastLoginResult != LoginNever || r.InconclusiveCheckCount == 0 {
 		return slot
 	}
 
 	const doublings = 10 // enough to reach maxRetryDelay
-	delay := min(firstRetryDelay<<min(r.Failures-1, doublings), maxRetryDelay)
+	delay := min(firstRetryDelay<<min(r.InconclusiveCheckCount-1, doublings), maxRetryDelay)
 	return clock.Earlier(slot, r.LastCheck.Add(delay))
 }
 

@@ -40,7 +40,7 @@ func (s Snapshot) expiredPasswordIsStored(status oracle.UserStatus, now time.Tim
 	switch {
 	case !s.Ledger.AcceptedPasswordSetAt.IsZero() && !status.PasswordSetAt.IsZero():
 		return !s.Ledger.PasswordDateChanged(status)
-	case status.PasswordSetAt.After(clock.Later(r.LastSuccess, s.Integration.BecameCurrent).Add(clock.MaxStep)), r.hasCheckGap(now):
+	case status.PasswordSetAt.After(clock.Later(r.LastSuccess, s.Integration.CredentialStoredAt).Add(clock.MaxStep)), r.hasCheckGap(now):
 		return false
 	}
 	refusal := s.Refusal()

@@ -60,7 +60,7 @@ func ReaderFailureCount(l lockout.Ledger, stored lockout.Subject) int {
 func (s Snapshot) MayCheckAfterReport(now time.Time) bool {
 	record := s.EffectiveRecord()
 	gap := time.Second
-	if record.Failures > 0 {
+	if record.InconclusiveCheckCount > 0 {
 		gap = time.Minute
 	}
 	return s.PasswordState(now) == PasswordUsable && !now.Before(s.Integration.PausedUntil) && now.Sub(record.LastCheck).Abs() >= gap

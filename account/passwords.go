@@ -57,7 +57,7 @@ func (p Passwords) withNewPassword(password secret.Value, verified, now time.Tim
 	p.SetByUs = true
 	p.Generated = true
 	p.LoginRevision = revision
-	p = p.withCandidateServed(password) // if the new password was a candidate, it remains one
+	p = p.withServedKeptAsCandidate(password) // if the new password was a candidate, it remains one
 	if loggedIn {
 		p = p.AfterAcceptedLogin(verified)
 	}
@@ -135,9 +135,9 @@ func (p Passwords) withStoredAsCandidate(deadline time.Time) Passwords {
 	return p
 }
 
-// withCandidateServed updates Candidates after password has become the stored password. If password is a candidate, it remains one, because
+// withServedKeptAsCandidate updates Candidates after password has become the stored password. If password is a candidate, it remains one, because
 // a delayed request could set it again.
-func (p Passwords) withCandidateServed(password secret.Value) Passwords {
+func (p Passwords) withServedKeptAsCandidate(password secret.Value) Passwords {
 	at := slices.IndexFunc(p.Candidates, func(c Candidate) bool { return c.Password.Equal(password) })
 	if at < 0 {
 		return p
@@ -185,10 +185,10 @@ func CandidatesFullUntil(candidates []Candidate) time.Time {
 	if extra < 0 {
 		return time.Time{}
 	}
-	return candidates[extra].expiry() // the oldest come first
+	return candidates[extra].discardAt() // the oldest come first
 }
 
-func (c Candidate) expiry() time.Time {
+func (c Candidate) discardAt() time.Time {
 	if c.Acknowledged {
 		return c.SendDeadline.Add(acknowledgedCandidateLife)
 	}

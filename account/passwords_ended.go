@@ -24,7 +24,7 @@ func (s Snapshot) PasswordLoginsEnded() bool {
 		return false
 	case s.Ledger.ShowsProblem(), s.setElsewhere(): // the directory explains the refusal
 		return false
-	case s.podLoginSinceRefusal():
+	case s.otherUserLoginSinceRefusal():
 		return false
 	case s.Ledger.AwaitsRetryAfterUnlock(s.Policy.Limits): // Oracle may still refuse the password because of a lock that has just ended
 		return false
@@ -53,9 +53,9 @@ func (s Snapshot) SuspectsPasswordLoginsEnded(now time.Time) bool {
 	return (s.Token == nil || s.TokenRecord().LastLoginResult == LoginAccepted) && s.rejectedNearDeadline(now)
 }
 
-// RotationFutile reports whether Oracle would probably reject a new password too, because it seems to have ended password logins. It is
+// NewPasswordLikelyRefused reports whether Oracle would probably reject a new password too, because it seems to have ended password logins. It is
 // false before password_end_date, when that cause is too unlikely to justify withholding a rotation.
-func (s Snapshot) RotationFutile(now time.Time) bool {
+func (s Snapshot) NewPasswordLikelyRefused(now time.Time) bool {
 	return s.PastPasswordLoginsEnd(now) && s.SuspectsPasswordLoginsEnded(now)
 }
 
@@ -70,7 +70,7 @@ func (s Snapshot) rejectedNearDeadline(now time.Time) bool {
 	rejected := s
 	switch {
 	case s.Refusal().Refused:
-	case r.Refusals > 0:
+	case r.NewPasswordRefusals > 0:
 		rejected = s.AccountToRotate()
 	default:
 		return false
@@ -78,19 +78,19 @@ func (s Snapshot) rejectedNearDeadline(now time.Time) bool {
 
 	// The logins of a rotation are not charged to the stored password, so their rejection is dated by the start of the hold.
 	l := rejected.WithoutEndedLock(now).Ledger
-	since := cmp.Or(rejected.Refusal().first, lockout.HoldOf(l, s.Policy.Limits, now).Since)
-	setByRotation := rejected.Integration.Rotation.IsStandbyAccount == r.Pair && (r.Refusals > 0 || r.Error == NotProved)
+	since := cmp.Or(rejected.Refusal().first, lockout.HoldOf(l, s.Policy.Limits, now).FirstFailedLoginAt)
+	setByRotation := rejected.Integration.Rotation.IsStandbyAccount == r.Pair && (r.NewPasswordRefusals > 0 || r.Error == NotProved)
 	switch {
 	case !l.RefusedSince(l.UnblockedAt): // an unlock has followed the rejection
 		return false
 	case l.ShowsProblem(), rejected.setElsewhere() && !setByRotation: // the directory explains the rejection
 		return false
 	}
-	return !s.PodPasswordLoginAt.After(since) && !rejected.directoryLoggedInAfter(since)
+	return !s.PodPasswordLoginAt.After(since) && !rejected.directoryPasswordWorkedAfter(since)
 }
 
-// directoryLoggedInAfter reports whether a fusion directory, which logs in by password, has looked the user up after the given time.
-func (s Snapshot) directoryLoggedInAfter(at time.Time) bool {
+// directoryPasswordWorkedAfter reports whether a fusion directory, which logs in by password, has looked the user up after the given time.
+func (s Snapshot) directoryPasswordWorkedAfter(at time.Time) bool {
 	_, observed, _ := s.UserStatus()
 	return s.Integration.DirectoryKind == oracle.FusionDirectory && observed.After(at)
 }
@@ -122,8 +122,8 @@ func (s Snapshot) NearPasswordLoginsEnd(at time.Time) bool {
 	return NearPasswordLoginsEnd(s.PasswordLoginsEndAt, s.PasswordExpired(at), at)
 }
 
-// podLoginSinceRefusal reports whether another user has logged in to the pod by password since this password was first refused.
-func (s Snapshot) podLoginSinceRefusal() bool {
+// otherUserLoginSinceRefusal reports whether another user has logged in to the pod by password since this password was first refused.
+func (s Snapshot) otherUserLoginSinceRefusal() bool {
 	refusal := s.Refusal()
 	return refusal.Charged && s.PodPasswordLoginAt.After(refusal.first)
 }
@@ -143,12 +143,12 @@ func (s Snapshot) PasswordChecksSuspended() bool {
 // userTokenRefused reports whether the identity domain refuses to issue a token for the user, or the pod refuses the user's token.
 func (s Snapshot) userTokenRefused() bool {
 	r := s.TokenRecord()
-	return s.Token != nil && (r.LastLoginResult == LoginRefused || r.Cause == ReasonTokenDenied)
+	return s.Token != nil && (r.LastLoginResult == LoginRefused || r.FailureReason == ReasonTokenDenied)
 }
 
-// tokensPointToUser reports whether the user's tokens are refused for a reason that may concern the user. An identity domain that rejects
+// tokenRefusalMayConcernUser reports whether the user's tokens are refused for a reason that may concern the user. An identity domain that rejects
 // the signer's application or scope says nothing about its users.
-func (s Snapshot) tokensPointToUser() bool {
+func (s Snapshot) tokenRefusalMayConcernUser() bool {
 	if !s.userTokenRefused() {
 		return false
 	}

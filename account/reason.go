@@ -37,14 +37,14 @@ func States() []State {
 // LoginWorks reports whether an integration has this state only if Oracle accepted its last login.
 func (s State) LoginWorks() bool { return s == StateOK || s == StateLimited || s == StateExpiring }
 
-// Confidence is how certain the engine is of an integration's state.
-type Confidence string
+// StateConfidence is how certain the engine is of an integration's state.
+type StateConfidence string
 
 // The confidences.
 const (
-	Confirmed    Confidence = "confirmed" // the engine observed it, at Oracle or in Vault
-	Inferred     Confidence = "inferred"  // it follows from the password's age and history
-	NoConfidence Confidence = "none"      // nothing is known
+	Confirmed    StateConfidence = "confirmed" // the engine observed it, at Oracle or in Vault
+	Inferred     StateConfidence = "inferred"  // it follows from the password's age and history
+	NoConfidence StateConfidence = "none"      // nothing is known
 )
 
 // Reason is the machine-readable cause of a state. Alerts should match reasons, not messages.
@@ -215,8 +215,8 @@ func (r Reason) ShownAs() (State, Severity) {
 	return row.state, row.severity
 }
 
-// ReasonOf returns the reason for a request that got no usable answer.
-func ReasonOf(o oracle.Outcome) Reason {
+// UnreachableReasonOf returns the reason for a request that got no usable answer.
+func UnreachableReasonOf(o oracle.Outcome) Reason {
 	switch o {
 	case oracle.NoConnection:
 		return ReasonNoConnection

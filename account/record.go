@@ -31,22 +31,22 @@ type Record struct {
 	ExcessProbed  bool            `json:"excess_asked,omitempty"`
 	// TokenAlsoRefused is set if the user's tokens were refused along with the password, which points to a problem with the account.
 	TokenAlsoRefused bool `json:"user_refused,omitempty"`
-	// TokenExplanation is the text that the pod sent with its refusal of a token. The ledger keeps such a text for a password, but cannot
+	// PodTokenRefusalText is the text that the pod sent with its refusal of a token. The ledger keeps such a text for a password, but cannot
 	// keep it for a token, because an accepted password login removes refused tokens from the ledger.
-	TokenExplanation string `json:"token_explanation,omitempty"`
+	PodTokenRefusalText string `json:"token_explanation,omitempty"`
 	// ForeignFailures is the directory's count of failed logins by other clients at the last check, or nil if it has no count.
 	ForeignFailures *int `json:"foreign_failures,omitempty"`
-	// DirectorySilent is set if the integration's directory did not answer at the last check.
-	DirectorySilent bool `json:"directory_silent,omitempty"`
+	// DirectoryAnswerMissing is set if the integration's directory did not answer at the last check.
+	DirectoryAnswerMissing bool `json:"directory_silent,omitempty"`
 	// HadCheckGap is set if checks have paused for longer than maxCheckGap since the last accepted login.
 	HadCheckGap bool `json:"interrupted,omitempty"`
 
-	// Failures counts consecutive checks without a usable answer. Cause is the reason for the last one.
-	Failures       int       `json:"failures,omitempty"`
-	Cause          Reason    `json:"cause,omitempty"`
-	CauseDetail    string    `json:"cause_detail,omitempty"`
-	TokenRetryAt   time.Time `json:"retry_at,omitzero"`   // when a token check is due outside the schedule
-	FailedAtDomain bool      `json:"at_domain,omitempty"` // the cause is the identity domain, not the pod
+	// InconclusiveCheckCount counts consecutive checks without a usable answer. Cause is the reason for the last one.
+	InconclusiveCheckCount int       `json:"failures,omitempty"`
+	FailureReason          Reason    `json:"cause,omitempty"`
+	FailureDetail          string    `json:"cause_detail,omitempty"`
+	TokenRetryAt           time.Time `json:"retry_at,omitzero"`   // when a token check is due outside the schedule
+	FailedAtDomain         bool      `json:"at_domain,omitempty"` // the cause is the identity domain, not the pod
 
 	// NextCheckSlot is the time of the next scheduled check. SlotComputedAt is when it was computed, and CheckScheduleKey
 	// identifies the schedule used.
@@ -54,19 +54,21 @@ type Record struct {
 	SlotComputedAt   time.Time `json:"slot_base,omitzero"`
 	CheckScheduleKey string    `json:"slot_key,omitempty"`
 
-	Reported ReportedState `json:"shown"`
+	ReportedState ReportedState `json:"shown"`
 }
 
-// verified reports whether Oracle accepted the last login, and a check has probed the modules.
-func (r Record) verified() bool { return r.LastLoginResult == LoginAccepted && len(r.Modules) > 0 }
+// loggedInAndProbed reports whether Oracle accepted the last login, and a check has probed the modules.
+func (r Record) loggedInAndProbed() bool {
+	return r.LastLoginResult == LoginAccepted && len(r.Modules) > 0
+}
 
 // withLoginResult returns the record after Oracle accepted or refused a login, which ends a series of checks without a usable answer.
 func (r Record) withLoginResult(login LastLoginResult) Record {
 	r.LastLoginResult = login
-	r.TokenExplanation = ""
-	r.Failures = 0
-	r.Cause = ""
-	r.CauseDetail = ""
+	r.PodTokenRefusalText = ""
+	r.InconclusiveCheckCount = 0
+	r.FailureReason = ""
+	r.FailureDetail = ""
 	return r
 }
 
@@ -97,8 +99,8 @@ func (r Record) withAccepted(i Integration, f oracle.SurveyResult, leastPrivileg
 func (r Record) withFailure(i Integration, f oracle.SurveyResult) Record {
 	selected, _ := splitFindings(i, f.Modules)
 
-	r.Failures++
-	r.Cause = causeOf(f, selected)
-	r.CauseDetail = CauseText(f)
+	r.InconclusiveCheckCount++
+	r.FailureReason = causeOf(f, selected)
+	r.FailureDetail = CauseText(f)
 	return r
 }

@@ -37,7 +37,7 @@ func TestRefusal(t *testing.T) {
 		"stored by another entry": {recorded: account.LoginAccepted, ledger: storedAnyway, rotation: account.RotationStatus{StoredPasswordWorked: true}},
 	} {
 		s := account.Snapshot{
-			Integration: account.Integration{ID: "gl", LoginRevision: 2, BecameCurrent: stored, Rotation: tt.rotation},
+			Integration: account.Integration{ID: "gl", LoginRevision: 2, CredentialStoredAt: stored, Rotation: tt.rotation},
 			Policy:      account.DefaultPolicy(), Record: account.Record{Subject: current, LastLoginResult: tt.recorded}, Ledger: tt.ledger, HostAllowed: true,
 		}
 		if got := s.Refusal(); got.Refused != tt.refused || got.Charged != tt.charged {
@@ -66,7 +66,7 @@ func TestRefusalWithRecordOfEarlierRevision(t *testing.T) {
 		"a second edit":          {func(s *account.Snapshot) { s.Ledger.Charges[0].Subject.LoginRevision = 1 }, true},
 		"only in the ledger":     {func(s *account.Snapshot) { s.Record.LastLoginResult = account.LoginAccepted }, true},
 		"a verified edit":        {func(s *account.Snapshot) { s.Ledger = lockout.Ledger{} }, false},
-		"a new password":         {func(s *account.Snapshot) { s.Integration.BecameCurrent = now }, false},
+		"a new password":         {func(s *account.Snapshot) { s.Integration.CredentialStoredAt = now }, false},
 		"refused during a write": {func(s *account.Snapshot) { s.Ledger.MayTryNewPassword = true }, false},
 		"a standby":              {func(s *account.Snapshot) { s.Integration.Rotation.IsStandbyAccount = true }, false},
 		"a rotation":             {func(s *account.Snapshot) { s.Integration.Rotation.Phase = account.PhaseUnverified }, false},
@@ -78,7 +78,7 @@ func TestRefusalWithRecordOfEarlierRevision(t *testing.T) {
 		}, false},
 	} {
 		s := account.Snapshot{
-			Integration: account.Integration{ID: "gl", LoginRevision: 3, BecameCurrent: stored},
+			Integration: account.Integration{ID: "gl", LoginRevision: 3, CredentialStoredAt: stored},
 			Policy:      account.DefaultPolicy(),
 			Record:      account.Record{Subject: recorded, LastLoginResult: account.LoginRefused},
 			Ledger:      lockout.Ledger{}.AfterFailedLogin(lockout.Charge{Subject: recorded}, lockout.ChargeRefused, now),
@@ -89,7 +89,7 @@ func TestRefusalWithRecordOfEarlierRevision(t *testing.T) {
 			t.Errorf("%s: refused is %t, want %t", name, got, tt.refused)
 		}
 
-		s.Record = s.RecordWithNextSlot(now)
+		s.Record = s.RecordWithSlotAdvancedIfDue(now)
 		if got := s.Refusal().Refused; got != tt.refused {
 			t.Errorf("%s: after a token check has stored the record, refused is %t, want %t", name, got, tt.refused)
 		}
@@ -99,7 +99,7 @@ func TestRefusalWithRecordOfEarlierRevision(t *testing.T) {
 func TestRefusalOfServedPasswordLeavesRotationUnverified(t *testing.T) {
 	t.Parallel()
 	s, now := accounttest.Snapshot(), accounttest.Start.Add(time.Hour)
-	s.Integration.Rotation = account.RotationStatus{Phase: account.PhaseUnverified, NewPasswordServed: true, Refusals: 1}
+	s.Integration.Rotation = account.RotationStatus{Phase: account.PhaseUnverified, NewPasswordServed: true, NewPasswordRefusals: 1}
 	refused, reason, creds := s.Refusal().Refused, account.Judge(s, now).Reason, s.PasswordState(now)
 	if !refused || reason != account.ReasonUnverified || creds != account.PasswordRefused {
 		t.Errorf("refused is %t, the reason %s, and the password %s", refused, reason, creds)

@@ -52,7 +52,7 @@ func (s Snapshot) settingsModifiedAt() time.Time {
 // advanceReportedState advances the stored state to now. It calls note for each change caused by the passage of time, such
 // as a password's expiry.
 func advanceReportedState(s Snapshot, now time.Time, note func(next ReportedState, at time.Time)) ReportedState {
-	reported := s.EffectiveRecord().Reported
+	reported := s.EffectiveRecord().ReportedState
 	for !reported.ChangesAt.IsZero() && !reported.ChangesAt.After(now) {
 		at := reported.ChangesAt
 		reported = reported.withVerdict(judgeForHistory(s, at), at)
@@ -102,30 +102,30 @@ func changesAt(s Snapshot, v Verdict, now time.Time) time.Time {
 	_, windowCloses := s.windowAfterFailure(now)
 	instants := []time.Time{
 		windowCloses,
-		s.copyExpiryWarnFrom(),
+		s.standbyExpiryWarnFrom(),
 		s.Integration.PausedUntil,
 		s.Ledger.InFlightUntil(now), // a login that a crash left pending starts to count as unanswered
 		s.Ledger.LockEnds(),
-		s.WarnFrom(),
+		s.ExpiryWarnFrom(),
 		s.Expiry(),
 		s.DirectoryPassword.WarnFrom,
 		s.Ledger.UnlockDelayEnds(s.Policy.Limits), // the advice changes then
-		s.Integration.Rotation.unconfirmedFrom(),
+		s.Integration.Rotation.unconfirmedWarnFrom(),
 	}
-	instants = append(instants, s.tokenChangesAt()...)
+	instants = append(instants, s.tokenVerdictChangeTimes()...)
 	if s.Standby != nil {
 		instants = append(instants, changesAt(*s.Standby, Verdict{}, now))
 	}
 
 	// While a rotation is scheduled before the expiry, another warning may be shown in place of password_expiring. Once that rotation is
 	// overdue, it is no longer expected to prevent the expiry, so the reason may change to password_expiring.
-	if v.Severity == SeverityWarning && v.Reason != ReasonExpiring && !now.Before(s.WarnFrom()) {
+	if v.Severity == SeverityWarning && v.Reason != ReasonExpiring && !now.Before(s.ExpiryWarnFrom()) {
 		instants = append(instants, s.NextRotation(now).Add(OverdueDelay+time.Second))
 	}
 
 	// The status says whether the password is in use or can be retired, and the severity of a credential's problem depends on that.
 	if s.AccessKind() == AccessBoth {
-		instants = append(instants, s.Usage.PasswordReadAt.Add(UsageWindow), s.Usage.TokenReadAt.Add(UsageWindow), s.Usage.Since.Add(UsageWindow))
+		instants = append(instants, s.Usage.PasswordReadAt.Add(UsageWindow), s.Usage.TokenReadAt.Add(UsageWindow), s.Usage.RecordedSince.Add(UsageWindow))
 	}
 	if s.Ledger.RefusedLogins() > 0 { // the advice for a rejection changes shortly before password_end_date, and again on that date
 		instants = append(instants, s.PasswordLoginsEndAt.Add(-passwordLoginsEndMargin), s.PasswordLoginsEndAt)
@@ -135,8 +135,8 @@ func changesAt(s Snapshot, v Verdict, now time.Time) time.Time {
 	return earliestNonZero(future...)
 }
 
-// tokenChangesAt returns the times at which the token verdict changes without a check.
-func (s Snapshot) tokenChangesAt() []time.Time {
+// tokenVerdictChangeTimes returns the times at which the token verdict changes without a check.
+func (s Snapshot) tokenVerdictChangeTimes() []time.Time {
 	if s.Token == nil {
 		return nil
 	}

@@ -22,7 +22,7 @@ func TestRotationResumesAt(t *testing.T) {
 	at := accounttest.Start.Add
 	now := at(day)
 	waiting := func(r rotation, until time.Duration) rotation {
-		r.SettleBackoff = account.Retry{Failures: 1, NotBefore: at(until)}
+		r.SettleBackoff = account.BackoffState{Failures: 1, NotBefore: at(until)}
 		return r
 	}
 	sentUntil := func(deadline time.Duration) rotation {
@@ -30,7 +30,7 @@ func TestRotationResumesAt(t *testing.T) {
 	}
 
 	refusedAt := func(d time.Duration) rotation {
-		return rotation{Phase: account.PhaseUnverified, Refusals: 1, RefusedAt: at(d)}
+		return rotation{Phase: account.PhaseUnverified, NewPasswordRefusals: 1, NewPasswordRefusedAt: at(d)}
 	}
 	var (
 		prepared   = rotation{Phase: account.PhasePrepared}
@@ -206,7 +206,7 @@ func TestCheckIsRetriedSoonAfterRotation(t *testing.T) {
 		s := accounttest.Snapshot()
 		s.Integration.Rotation.StoredPasswordWorked = tt.loggedIn
 		s.Record.LastLoginResult = tt.login
-		s.Record.Failures = tt.failures
+		s.Record.InconclusiveCheckCount = tt.failures
 		s.Record.LastCheck = accounttest.Start
 		s.Record.SlotComputedAt = accounttest.Start
 		s.Record.NextCheckSlot = accounttest.Start.Add(slot)

@@ -29,7 +29,7 @@ func (s Snapshot) RetirementReadiness(now time.Time) RetirementReadiness {
 		return RetirementNeedsTokens
 	case InUse(s.Usage.PasswordReadAt, now):
 		return RetirementRead
-	case UsageHistoryTooShort(s.Usage.Since, now):
+	case UsageHistoryTooShort(s.Usage.RecordedSince, now):
 		return RetirementTooEarly
 	}
 

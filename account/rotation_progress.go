@@ -41,15 +41,15 @@ type RotationProgress struct {
 	SetRequestCount        int       `json:"sends,omitempty"` // the number of requests sent to set this password
 	SetUnanswered          bool      `json:"lost,omitempty"`  // a request got no answer, so Oracle may still apply it
 	GeneratedPasswordCount int       `json:"drawn,omitempty"` // passwords generated so far, including this one
-	// Refusals counts refused logins with the new password after Oracle confirmed the change. RefusedAt is the time of the latest.
-	Refusals  int       `json:"refusals,omitempty"`
-	RefusedAt time.Time `json:"refused_at,omitzero"`
-	Began     time.Time `json:"begun"`
+	// NewPasswordRefusals counts refused logins with the new password after Oracle confirmed the change. NewPasswordRefusedAt is the time of the latest.
+	NewPasswordRefusals  int       `json:"refusals,omitempty"`
+	NewPasswordRefusedAt time.Time `json:"refused_at,omitzero"`
+	Began                time.Time `json:"begun"`
 	// SettleBackoff is the backoff after failed attempts to find out which password is valid.
-	SettleBackoff Retry             `json:"wait,omitzero"`
+	SettleBackoff BackoffState      `json:"wait,omitzero"`
 	By            lockout.Initiator `json:"by"`
 	Actor         string            `json:"actor"`
-	Entity        Entity            `json:"entity,omitzero"`
+	ActorEntity   Entity            `json:"entity,omitzero"`
 }
 
 // PhaseOrIdle returns the phase, which is PhaseIdle for the zero value.
@@ -76,7 +76,7 @@ const PropagationDelay = 5 * time.Second
 // Propagating reports whether the engine is waiting for PropagationDelay before it verifies a password that Oracle has confirmed. Meanwhile
 // creds/ serves that password, except to readers with watch, which wait. Credential.WithPropagationWait starts the delay.
 func (p RotationProgress) Propagating() bool {
-	return p.Phase == PhaseUnverified && !p.SettleBackoff.NotBefore.IsZero() && p.SettleBackoff.Failures == 0 && p.Refusals == 0
+	return p.Phase == PhaseUnverified && !p.SettleBackoff.NotBefore.IsZero() && p.SettleBackoff.Failures == 0 && p.NewPasswordRefusals == 0
 }
 
 // NewPasswordServedSince returns the time from which applications have read the new password, assuming that it becomes the stored password
@@ -91,25 +91,27 @@ func (p RotationProgress) NewPasswordServedSince(now time.Time) time.Time {
 // RetryMayLock reports whether Oracle has refused the new password, and failed logins of applications have left so few attempts that another
 // refusal would lock the account. The guard lets a rotation use the last attempt, but that is justified only for a password that may work.
 func (p RotationProgress) RetryMayLock(l lockout.Ledger) bool {
-	return p.Refusals > 0 && l.AtMaxWithReaderFailures()
+	return p.NewPasswordRefusals > 0 && l.AtMaxWithReaderFailures()
 }
 
-// BeganLongAgo reports whether the rotation began so long ago that it may have been restored from a snapshot of Vault's storage, in which
+// MayBeFromOldBackup reports whether the rotation began so long ago that it may have been restored from a snapshot of Vault's storage, in which
 // case another Vault may have rotated the password since.
-func (p RotationProgress) BeganLongAgo(now time.Time) bool { return now.Sub(p.Began) > candidateLife }
+func (p RotationProgress) MayBeFromOldBackup(now time.Time) bool {
+	return now.Sub(p.Began) > candidateLife
+}
 
 // SettlesAt returns the earliest time to find out the result of an unanswered password change.
 func (p RotationProgress) SettlesAt() time.Time { return p.SendDeadline.Add(setMargin) }
 
 func (p RotationProgress) hasFutureTimestamps(now time.Time) bool {
 	latest := now.Add(clock.MaxStep)
-	return p.Began.After(latest) || p.RefusedAt.After(latest) || p.SendDeadline.After(latest.Add(SetTimeout))
+	return p.Began.After(latest) || p.NewPasswordRefusedAt.After(latest) || p.SendDeadline.After(latest.Add(SetTimeout))
 }
 
 // withFutureTimesClamped moves future times back to now. SendDeadline may stay up to SetTimeout ahead, in case a request has just been sent.
 func (p RotationProgress) withFutureTimesClamped(now time.Time) RotationProgress {
 	p.Began = clock.Earlier(p.Began, now)
-	p.RefusedAt = clock.Earlier(p.RefusedAt, now)
+	p.NewPasswordRefusedAt = clock.Earlier(p.NewPasswordRefusedAt, now)
 	p.SendDeadline = clock.Earlier(p.SendDeadline, now.Add(SetTimeout))
 	return p
 }

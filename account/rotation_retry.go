@@ -21,8 +21,8 @@ const (
 	MaxRetryJitter = 1.25
 )
 
-// Retry is the backoff state after consecutive failures. A success or an operator's action resets it to the zero value.
-type Retry struct {
+// BackoffState is the backoff state after consecutive failures. A success or an operator's action resets it to the zero value.
+type BackoffState struct {
 	Failures  int       `json:"failures,omitempty"`  // consecutive failures
 	NotBefore time.Time `json:"not_before,omitzero"` // when the next try may begin
 	Stopped   bool      `json:"stopped,omitempty"`   // automatic retries have ended
@@ -30,7 +30,7 @@ type Retry struct {
 
 // AfterFailure returns the state after one more failure. The delay doubles with each failure, and is multiplied by jitter unless jitter is
 // outside the range from MinRetryJitter to MaxRetryJitter.
-func (r Retry) AfterFailure(now time.Time, jitter float64) Retry {
+func (r BackoffState) AfterFailure(now time.Time, jitter float64) BackoffState {
 	if jitter < MinRetryJitter || jitter > MaxRetryJitter || math.IsNaN(jitter) {
 		jitter = 1
 	}
@@ -48,7 +48,7 @@ func (r Retry) AfterFailure(now time.Time, jitter float64) Retry {
 
 // Due returns the time of the next attempt, which is never before now, or false if retries have stopped. It ignores a delay above
 // the maximum, which can only come from a wrong clock.
-func (r Retry) Due(now time.Time) (at time.Time, ok bool) {
+func (r BackoffState) Due(now time.Time) (at time.Time, ok bool) {
 	if r.Stopped {
 		return time.Time{}, false
 	}

@@ -15,13 +15,13 @@ import (
 
 func TestRetryBacksOffAndStops(t *testing.T) {
 	t.Parallel()
-	var r account.Retry
+	var r account.BackoffState
 	now := accounttest.Start
 	for n, want := range []time.Duration{1, 2, 4, 8, 16, 32, 64, 128, 256} {
 		r = r.AfterFailure(now, 1)
 		at, ok := r.Due(now)
 
-		wantRetry := account.Retry{Failures: n + 1, NotBefore: now.Add(want * time.Minute)}
+		wantRetry := account.BackoffState{Failures: n + 1, NotBefore: now.Add(want * time.Minute)}
 		if diff := cmp.Diff(wantRetry, r); diff != "" {
 			t.Errorf("retry after failure %d (-want +got):\n%s", n+1, diff)
 		}
@@ -50,7 +50,7 @@ func TestRetryBacksOffAndStops(t *testing.T) {
 func TestRetryDelaysAreBounded(t *testing.T) {
 	t.Parallel()
 	for _, failures := range []int{account.MaxRotationRetries, 100, math.MaxInt32} {
-		r := account.Retry{Failures: failures}.AfterFailure(accounttest.Start, 1)
+		r := account.BackoffState{Failures: failures}.AfterFailure(accounttest.Start, 1)
 		if delay := r.NotBefore.Sub(accounttest.Start); delay != 6*time.Hour || !r.Stopped || r.Failures != failures+1 {
 			t.Errorf("after %d failures: %v, %+v", failures, delay, r)
 		}
@@ -73,7 +73,7 @@ func TestRetryJitter(t *testing.T) {
 		"endless":      {math.Inf(1), time.Minute},
 		"not a number": {math.NaN(), time.Minute},
 	} {
-		if got := (account.Retry{}).AfterFailure(accounttest.Start, test.jitter).NotBefore.Sub(accounttest.Start); got != test.want {
+		if got := (account.BackoffState{}).AfterFailure(accounttest.Start, test.jitter).NotBefore.Sub(accounttest.Start); got != test.want {
 			t.Errorf("%s: the delay is %v, want %v", name, got, test.want)
 		}
 	}
@@ -83,16 +83,16 @@ func TestRetryDue(t *testing.T) {
 	t.Parallel()
 	const longest = 6*time.Hour*5/4 + 5*time.Minute // with the most jitter and the allowed clock skew
 	for name, test := range map[string]struct {
-		retry account.Retry
+		retry account.BackoffState
 		want  time.Time
 	}{
-		"what never failed is due now": {account.Retry{}, accounttest.Start},
-		"a delay that has passed":      {account.Retry{Failures: 1, NotBefore: accounttest.Start.Add(-time.Hour)}, accounttest.Start},
+		"what never failed is due now": {account.BackoffState{}, accounttest.Start},
+		"a delay that has passed":      {account.BackoffState{Failures: 1, NotBefore: accounttest.Start.Add(-time.Hour)}, accounttest.Start},
 		"a delay": {
-			account.Retry{Failures: 1, NotBefore: accounttest.Start.Add(time.Second)}, accounttest.Start.Add(time.Second),
+			account.BackoffState{Failures: 1, NotBefore: accounttest.Start.Add(time.Second)}, accounttest.Start.Add(time.Second),
 		},
-		"the longest delay, by a clock a bit ahead":  {account.Retry{Failures: 1, NotBefore: accounttest.Start.Add(longest)}, accounttest.Start.Add(longest)},
-		"a delay that a clock stored that was ahead": {account.Retry{Failures: 1, NotBefore: accounttest.Start.Add(longest + 1)}, accounttest.Start},
+		"the longest delay, by a clock a bit ahead":  {account.BackoffState{Failures: 1, NotBefore: accounttest.Start.Add(longest)}, accounttest.Start.Add(longest)},
+		"a delay that a clock stored that was ahead": {account.BackoffState{Failures: 1, NotBefore: accounttest.Start.Add(longest + 1)}, accounttest.Start},
 	} {
 		if at, ok := test.retry.Due(accounttest.Start); !ok || !at.Equal(test.want) {
 			t.Errorf("%s: %v, %v, want %v", name, at, ok, test.want)
@@ -102,14 +102,14 @@ func TestRetryDue(t *testing.T) {
 
 func TestRetryJSON(t *testing.T) {
 	t.Parallel()
-	text, err := json.Marshal(account.Retry{Failures: 2, NotBefore: accounttest.Start, Stopped: true})
+	text, err := json.Marshal(account.BackoffState{Failures: 2, NotBefore: accounttest.Start, Stopped: true})
 	if want := `{"failures":2,"not_before":"2026-03-02T06:00:00Z","stopped":true}`; err != nil || string(text) != want {
 		t.Errorf("stored as %s, %v, want %s", text, err, want)
 	}
-	if text, err := json.Marshal(account.Retry{}); err != nil || string(text) != "{}" {
+	if text, err := json.Marshal(account.BackoffState{}); err != nil || string(text) != "{}" {
 		t.Errorf("nothing is stored as %s, %v", text, err)
 	}
-	if in := (account.Retry{}).AfterFailure(accounttest.Start.In(time.FixedZone("", 3600)), 1); in.NotBefore.Location() != time.UTC {
+	if in := (account.BackoffState{}).AfterFailure(accounttest.Start.In(time.FixedZone("", 3600)), 1); in.NotBefore.Location() != time.UTC {
 		t.Errorf("stored in %v", in.NotBefore.Location())
 	}
 }
@@ -118,7 +118,7 @@ func TestRetryJSON(t *testing.T) {
 func TestRetryProperties(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(rt *rapid.T) {
-		var r account.Retry
+		var r account.BackoffState
 		now, before := accounttest.Start, time.Duration(0)
 		for r.Failures < 20 {
 			failures := r.Failures

@@ -8,20 +8,20 @@ import (
 
 // RotationStatus is the rotation state of an integration, without its secrets.
 type RotationStatus struct {
-	Method            RotationMethod
-	Phase             RotationPhase
-	NewPasswordServed bool // applications read a new password that is not verified yet
-	SendDeadline      time.Time
-	SetRequestCount   int // the number of requests sent to set the new password
-	Begun             time.Time
-	Refusals          int
-	RefusedAt         time.Time
-	Retry             Retry     // backoff after failed rotations
-	CandidateWait     Retry     // backoff after unanswered logins with candidates
-	SettleBackoff     Retry     // backoff after failed attempts to find out which password is valid
-	LastRotatedAt     time.Time // when a rotation last replaced the password
-	Error             RotationFailure
-	Detail            string
+	Method               RotationMethod
+	Phase                RotationPhase
+	NewPasswordServed    bool // applications read a new password that is not verified yet
+	SendDeadline         time.Time
+	SetRequestCount      int // the number of requests sent to set the new password
+	Begun                time.Time
+	NewPasswordRefusals  int
+	NewPasswordRefusedAt time.Time
+	Retry                BackoffState // backoff after failed rotations
+	CandidateWait        BackoffState // backoff after unanswered logins with candidates
+	SettleBackoff        BackoffState // backoff after failed attempts to find out which password is valid
+	LastRotatedAt        time.Time    // when a rotation last replaced the password
+	Error                RotationFailure
+	Detail               string
 	// AnyPasswordWorked is set once any stored password of this user has worked. StoredPasswordWorked is set once the
 	// password stored now has worked.
 	AnyPasswordWorked, StoredPasswordWorked bool
@@ -37,12 +37,12 @@ type RotationStatus struct {
 // progress returns the fields of the running rotation that determine when it resumes.
 func (r RotationStatus) progress() RotationProgress {
 	return RotationProgress{
-		Phase:         r.Phase,
-		SendDeadline:  r.SendDeadline,
-		Began:         r.Begun,
-		Refusals:      r.Refusals,
-		RefusedAt:     r.RefusedAt,
-		SettleBackoff: r.SettleBackoff,
+		Phase:                r.Phase,
+		SendDeadline:         r.SendDeadline,
+		Began:                r.Begun,
+		NewPasswordRefusals:  r.NewPasswordRefusals,
+		NewPasswordRefusedAt: r.NewPasswordRefusedAt,
+		SettleBackoff:        r.SettleBackoff,
 	}
 }
 
@@ -56,9 +56,9 @@ func (r RotationStatus) MayHaveChangedPassword() bool { return r.progress().mayH
 // wait before the login that verifies the first rotation.
 const confirmTimeout = 8 * time.Second
 
-// unconfirmedFrom returns when the status starts to warn that the outcome of a password change is unknown, so that applications may be
+// unconfirmedWarnFrom returns when the status starts to warn that the outcome of a password change is unknown, so that applications may be
 // reading a replaced password. It returns zero if no such warning is coming.
-func (r RotationStatus) unconfirmedFrom() time.Time {
+func (r RotationStatus) unconfirmedWarnFrom() time.Time {
 	switch {
 	case r.Propagating():
 		return r.SettleBackoff.NotBefore.Add(confirmTimeout)
@@ -73,6 +73,6 @@ func (r RotationStatus) unconfirmedFrom() time.Time {
 
 // unconfirmed reports whether the outcome of a single account's password change has been unknown for confirmTimeout.
 func (r RotationStatus) unconfirmed(now time.Time) bool {
-	from := r.unconfirmedFrom()
+	from := r.unconfirmedWarnFrom()
 	return !from.IsZero() && !now.Before(from)
 }

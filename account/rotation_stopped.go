@@ -20,7 +20,7 @@ func (s Snapshot) missedWindow(now time.Time) bool {
 	// Once reported, rotation_stopped stays until the failures are cleared, because neither the opening of the next window nor a change of
 	// schedule shows that their cause is gone.
 	retry := s.Integration.Rotation.Retry
-	if retry.Failures > 0 && s.Record.Reported.Reason == ReasonRotationStopped {
+	if retry.Failures > 0 && s.Record.ReportedState.Reason == ReasonRotationStopped {
 		return true
 	}
 
@@ -47,7 +47,7 @@ func (s Snapshot) windowAfterFailure(now time.Time) (opens, closes time.Time) {
 	}
 
 	opens = slotUpTo(schedule, now)
-	if !opens.After(s.Integration.BecameCurrent) {
+	if !opens.After(s.Integration.CredentialStoredAt) {
 		return time.Time{}, time.Time{}
 	}
 	return opens, opens.Add(s.Policy.RotationWindow)

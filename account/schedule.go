@@ -20,9 +20,9 @@ func (p Policy) CheckScheduleKey() string {
 	return "period " + p.CheckPeriod.String()
 }
 
-// NextSlot returns the time of an integration's first scheduled check after base. A hash of the name staggers the checks: they
+// NextCheckSlot returns the time of an integration's first scheduled check after base. A hash of the name staggers the checks: they
 // run up to a tenth of the period early or, with a cron schedule, up to a tenth of the interval late.
-func (p Policy) NextSlot(name string, base time.Time) time.Time {
+func (p Policy) NextCheckSlot(name string, base time.Time) time.Time {
 	if p.CheckSchedule == "" {
 		return base.Add(p.CheckPeriod - staggerOffset(name, p.CheckPeriod/spreadDivisor)).UTC()
 	}

@@ -33,7 +33,7 @@ func TestPeriodRotatesAnOlderPasswordBeforeItExpires(t *testing.T) {
 	} {
 		policy := account.Policy{RotationPeriod: 60 * account.Day, RotateBeforeExpiry: test.lead}
 		basis := test.basis
-		basis.CurrentSince = day(0)
+		basis.PasswordCurrentSince = day(0)
 
 		for _, integration := range names("int-%d", 20) {
 			basis.EntryName = integration

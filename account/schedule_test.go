@@ -40,22 +40,22 @@ func TestNextSlotByPeriod(t *testing.T) {
 	t.Parallel()
 	for _, period := range []time.Duration{account.MinPeriod, 61*time.Second + 7, time.Hour, account.Day, 90 * account.Day, account.MaxPeriod} {
 		for _, name := range append(names("int-%d", 500), "", "GL", strings.Repeat("x", 1000), "ünï") {
-			next := checkingEvery(period).NextSlot(name, accounttest.Start)
+			next := checkingEvery(period).NextCheckSlot(name, accounttest.Start)
 			if after := next.Sub(accounttest.Start); after <= period-period/10 || after > period {
 				t.Errorf("%q checks after %v of a period of %v", name, after, period)
 			}
-			if again := checkingEvery(period).NextSlot(name, accounttest.Start); !again.Equal(next) {
+			if again := checkingEvery(period).NextCheckSlot(name, accounttest.Start); !again.Equal(next) {
 				t.Errorf("%q: %v, and asked again %v", name, next, again)
 			}
 
-			moved := checkingEvery(period).NextSlot(name, accounttest.Start.Add(12345*time.Second))
+			moved := checkingEvery(period).NextCheckSlot(name, accounttest.Start.Add(12345*time.Second))
 			if moved.Sub(accounttest.Start) != next.Sub(accounttest.Start)+12345*time.Second {
 				t.Errorf("%q: the distance depends on the base", name)
 			}
 		}
 	}
 
-	if next := checkingEvery(time.Hour).NextSlot("a", accounttest.Start.In(time.FixedZone("", 3600))); next.Location() != time.UTC {
+	if next := checkingEvery(time.Hour).NextCheckSlot("a", accounttest.Start.In(time.FixedZone("", 3600))); next.Location() != time.UTC {
 		t.Errorf("next is in %v", next.Location())
 	}
 }
@@ -80,7 +80,7 @@ func TestNextSlotByCron(t *testing.T) {
 
 			for _, name := range names("int-%d", 8) {
 				for _, base := range bases {
-					at := checkingBy(text).NextSlot(name, base)
+					at := checkingBy(text).NextCheckSlot(name, base)
 					if !at.After(base) || at.Location() != time.UTC {
 						t.Fatalf("%q from %v: %v", name, base, at)
 					}
@@ -93,7 +93,7 @@ func TestNextSlotByCron(t *testing.T) {
 					if following := schedule.Next(base); slot.After(following) {
 						t.Errorf("%q from %v: %v leaves out the slot %v", name, base, at, following)
 					}
-					if again := checkingBy(text).NextSlot(name, at.Add(-time.Nanosecond)); !again.Equal(at) {
+					if again := checkingBy(text).NextCheckSlot(name, at.Add(-time.Nanosecond)); !again.Equal(at) {
 						t.Errorf("%q: asked right before %v, it is %v", name, at, again)
 					}
 				}
@@ -121,9 +121,9 @@ func TestNextSlotServesEachSlotOnce(t *testing.T) {
 		}
 
 		for _, name := range names("int-%d", 8) {
-			at, slot := accounttest.Start, slotOf(checkingBy(text).NextSlot(name, accounttest.Start), schedule.Next)
+			at, slot := accounttest.Start, slotOf(checkingBy(text).NextCheckSlot(name, accounttest.Start), schedule.Next)
 			for range 100 {
-				at = checkingBy(text).NextSlot(name, at)
+				at = checkingBy(text).NextCheckSlot(name, at)
 				if served := slotOf(at, schedule.Next); !served.Equal(slot) {
 					t.Fatalf("%s for %q: %v serves the slot %v, want %v", text, name, at, served, slot)
 				}
@@ -135,7 +135,7 @@ func TestNextSlotServesEachSlotOnce(t *testing.T) {
 
 func TestNextSlotOfInvalidScheduleIsZero(t *testing.T) {
 	t.Parallel()
-	if next := checkingBy("not a schedule").NextSlot("a", accounttest.Start); !next.IsZero() {
+	if next := checkingBy("not a schedule").NextCheckSlot("a", accounttest.Start); !next.IsZero() {
 		t.Errorf("next = %v, want none", next)
 	}
 }
@@ -194,7 +194,7 @@ func TestParseCronRejectsTimeZoneWithoutPanic(t *testing.T) {
 	}
 }
 
-// FuzzParseCron checks that nothing panics, that an accepted schedule always has a next time, and that Validate and NextSlot
+// FuzzParseCron checks that nothing panics, that an accepted schedule always has a next time, and that Validate and NextCheckSlot
 // agree with ParseCron.
 func FuzzParseCron(f *testing.F) {
 	for _, seed := range []string{
@@ -224,7 +224,7 @@ func FuzzParseCron(f *testing.F) {
 			slot = next
 		}
 
-		if at := checkingBy(text).NextSlot("a", base); !at.After(base) {
+		if at := checkingBy(text).NextCheckSlot("a", base); !at.After(base) {
 			t.Errorf("%q: the slot after %v is %v", text, base, at)
 		}
 	})
@@ -272,13 +272,13 @@ func TestDueChoosesRotationOrCheck(t *testing.T) {
 	const day = account.Day
 	scheduled := func(s *account.Snapshot) {
 		accounttest.RotatesMonthly(s)
-		s.Integration.BecameCurrent = accounttest.Start.Add(-40 * day)
+		s.Integration.CredentialStoredAt = accounttest.Start.Add(-40 * day)
 	}
 
 	full := func(s *account.Snapshot) { s.Integration.Rotation.CandidatesFullUntil = accounttest.Start.Add(2 * day) }
 	tests := map[string]struct {
 		changes []accounttest.Change
-		action  account.Action
+		action  account.SweepAction
 	}{
 		"the schedule wants it":       {nil, account.ActionRotate},
 		"a refused login is charged":  {[]accounttest.Change{accounttest.WithLedger(accounttest.HeldOnce)}, account.ActionCheck},
@@ -313,7 +313,7 @@ func TestDueChoosesRotationOrCheck(t *testing.T) {
 			[]accounttest.Change{accounttest.BesideStandby(), accounttest.WithLedger(accounttest.HeldOnce)}, account.ActionRotate,
 		},
 		"the next one is not for two weeks": {
-			[]accounttest.Change{func(s *account.Snapshot) { s.Integration.BecameCurrent = accounttest.Start.Add(-10 * day) }},
+			[]accounttest.Change{func(s *account.Snapshot) { s.Integration.CredentialStoredAt = accounttest.Start.Add(-10 * day) }},
 			account.ActionCheck,
 		},
 	}
@@ -341,7 +341,7 @@ func TestRotationWaitsForPauseAndRetryDelay(t *testing.T) {
 	t.Parallel()
 	now := accounttest.Start.Add(account.Day)
 	failed := func(s *account.Snapshot) {
-		s.Integration.Rotation.Retry = account.Retry{}.AfterFailure(now.Add(-time.Second), 1)
+		s.Integration.Rotation.Retry = account.BackoffState{}.AfterFailure(now.Add(-time.Second), 1)
 	}
 
 	for name, tt := range map[string]struct {
@@ -365,7 +365,7 @@ func TestRotationWaitsForPauseAndRetryDelay(t *testing.T) {
 	} {
 		s := accounttest.Snapshot()
 		accounttest.RotatesMonthly(&s)
-		s.Integration.BecameCurrent, s.Record.NextCheckSlot = accounttest.Start.Add(-40*account.Day), now.Add(5*account.Day)
+		s.Integration.CredentialStoredAt, s.Record.NextCheckSlot = accounttest.Start.Add(-40*account.Day), now.Add(5*account.Day)
 		for _, alter := range tt.changes {
 			alter(&s)
 		}

@@ -28,9 +28,9 @@ func (f FailureSeries) With(failure time.Time) FailureSeries {
 	return FailureSeries{First: earliestNonZero(f.First, failure), Last: clock.Later(f.Last, failure)}
 }
 
-// retryAt returns when to try again to find out whether the fault is lasting. It returns zero if nothing has failed, or if the fault is
+// confirmationRetryAt returns when to try again to find out whether the fault is lasting. It returns zero if nothing has failed, or if the fault is
 // already known to be lasting.
-func (f FailureSeries) retryAt() time.Time {
+func (f FailureSeries) confirmationRetryAt() time.Time {
 	if f.First.IsZero() || f.IsLasting() {
 		return time.Time{}
 	}
@@ -42,8 +42,8 @@ func failuresSince(first, lastTry time.Time) FailureSeries {
 	return FailureSeries{First: first, Last: clock.Later(first, lastTry)}
 }
 
-// guardedRetry returns the time of a retry, or zero if there is none or the lockout guard denies the initiator a login.
-func guardedRetry(at time.Time, l lockout.Ledger, p Policy, by lockout.Initiator, now time.Time) time.Time {
+// retryTimeIfAllowed returns the time of a retry, or zero if there is none or the lockout guard denies the initiator a login.
+func retryTimeIfAllowed(at time.Time, l lockout.Ledger, p Policy, by lockout.Initiator, now time.Time) time.Time {
 	if at.IsZero() {
 		return at
 	}
@@ -57,15 +57,15 @@ func guardedRetry(at time.Time, l lockout.Ledger, p Policy, by lockout.Initiator
 
 // moduleRetryAt returns when to check again after a module's error, or zero.
 func (s Snapshot) moduleRetryAt(now time.Time) time.Time {
-	reported := s.Record.Reported
+	reported := s.Record.ReportedState
 	if reported.Reason != ReasonModuleError {
 		return time.Time{}
 	}
 
 	// The check logs in to both accounts of a pair.
-	at := failuresSince(reported.Since, s.Record.SlotComputedAt).retryAt()
+	at := failuresSince(reported.Since, s.Record.SlotComputedAt).confirmationRetryAt()
 	for _, one := range s.Accounts() {
-		at = guardedRetry(at, one.Ledger, s.Policy, lockout.ByRetry, now)
+		at = retryTimeIfAllowed(at, one.Ledger, s.Policy, lockout.ByRetry, now)
 	}
 	return at
 }
@@ -91,14 +91,14 @@ func (h DirectoryHealth) UnreachableFailures(d Directory) FailureSeries {
 // DirectoryRetry returns when to try an unreachable directory again, or zero for no retry. It sets onlyPing for a fusion directory whose
 // login got no answer, because a second unanswered login would put the directory's account on hold.
 func DirectoryRetry(d Directory, h DirectoryHealth, l lockout.Ledger, p Policy, now time.Time) (at time.Time, onlyPing bool) {
-	at = h.UnreachableFailures(d).retryAt()
+	at = h.UnreachableFailures(d).confirmationRetryAt()
 	l = l.WithHoldScopedTo(d.ID)
 
 	switch {
 	case d.Rotating:
 		return time.Time{}, false
 	case d.Kind == oracle.FusionDirectory && l.PingFirst && len(l.Charges) > 0:
-		return guardedRetry(at, l, p, lockout.ByEngine, now), true
+		return retryTimeIfAllowed(at, l, p, lockout.ByEngine, now), true
 	}
-	return guardedRetry(at, l, p, lockout.ByRetry, now), false
+	return retryTimeIfAllowed(at, l, p, lockout.ByRetry, now), false
 }

@@ -17,7 +17,7 @@ func TestModuleErrorIsRetriedOnce(t *testing.T) {
 	scheduled := s.NextCheckSlot(failed)
 	retry := failed.Add(5 * time.Minute)
 	s.Record.Modules = accounttest.Findings(oracle.Accessible, oracle.ModuleInError)
-	s.Record.Reported = account.FirstState(s, failed)
+	s.Record.ReportedState = account.FirstState(s, failed)
 
 	if got := s.NextCheckSlot(failed); !got.Equal(retry) {
 		t.Errorf("after the error, the next check is at %s, want %s", got, retry)

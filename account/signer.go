@@ -35,15 +35,15 @@ type Signer struct {
 	Health SignerHealth `json:"health,omitzero"`
 }
 
-// Errors returned by Signer.Permits.
+// Errors returned by Signer.CheckUserAllowed.
 var (
 	ErrUserNotSigned = errors.New("the signer's allowed_usernames does not match this user: " + askForWholeList)
 	ErrHostNotSigned = errors.New("the signer's allowed_server_hosts does not match this host: " + askIfSameDomain)
 )
 
-// Permits returns an error if the signer may not request tokens for a user on a pod. The key can impersonate any Fusion user, so
-// Permits runs on each write of an integration and before each token request.
-func (s Signer) Permits(username, serverURL string) error {
+// CheckUserAllowed returns an error if the signer may not request tokens for a user on a pod. The key can impersonate any Fusion user, so
+// CheckUserAllowed runs on each write of an integration and before each token request.
+func (s Signer) CheckUserAllowed(username, serverURL string) error {
 	switch {
 	case !matchesAny(s.AllowedUsernames, username):
 		return ErrUserNotSigned
@@ -53,14 +53,14 @@ func (s Signer) Permits(username, serverURL string) error {
 	return nil
 }
 
-// Serves returns an error if this integration may not use the signer to request tokens for the user.
-func (s Signer) Serves(integration, username, serverURL string) error {
-	return cmp.Or(checkIntegrationAllowed(s.AllowedIntegrations, integration), s.Permits(username, serverURL))
+// CheckIntegrationAllowed returns an error if this integration may not use the signer to request tokens for the user.
+func (s Signer) CheckIntegrationAllowed(integration, username, serverURL string) error {
+	return cmp.Or(checkIntegrationAllowed(s.AllowedIntegrations, integration), s.CheckUserAllowed(username, serverURL))
 }
 
-// PermitsAddress returns an error if the signer's tokens must not be sent to serverURL. Once a pod has accepted a token, any other server
+// CheckAddressAllowed returns an error if the signer's tokens must not be sent to serverURL. Once a pod has accepted a token, any other server
 // needs its exact host in AllowedServerHosts, because a rogue server could replay tokens against the real pod.
-func (s Signer) PermitsAddress(serverURL string) error {
+func (s Signer) CheckAddressAllowed(serverURL string) error {
 	if s.FirstPodURL == "" || s.FirstPodURL == serverURL || listsExactAddress(s.AllowedServerHosts, serverURL) {
 		return nil
 	}
@@ -76,7 +76,7 @@ func (s Signer) Allowlists() Allowlists {
 // MissingAllowlistEntries returns the values that the allowlists need before the signer serves these users of an integration.
 func (s Signer) MissingAllowlistEntries(integration string, usernames []string, serverURL string) Allowlists {
 	missing := s.Allowlists().missingEntries(integration, usernames)
-	if !servesHost(s.AllowedServerHosts, serverURL) || s.PermitsAddress(serverURL) != nil {
+	if !servesHost(s.AllowedServerHosts, serverURL) || s.CheckAddressAllowed(serverURL) != nil {
 		missing.ServerHosts = []string{oracle.Host(serverURL)}
 	}
 	return missing

@@ -57,9 +57,9 @@ type SigningKey struct {
 	NotAfter time.Time `json:"not_after"`
 	// TrialFailedAt is when a test request signed with this key last failed. Imported is set once the engine has imported the certificate.
 	// ImportTried is the time of the last attempt to import or remove the certificate.
-	TrialFailedAt time.Time `json:"tried,omitzero"`
-	Imported      bool      `json:"imported,omitempty"`
-	ImportTried   time.Time `json:"import_tried,omitzero"`
+	TrialFailedAt       time.Time `json:"tried,omitzero"`
+	CertificateImported bool      `json:"imported,omitempty"`
+	ImportTried         time.Time `json:"import_tried,omitzero"`
 	// LastTokenExpiry is when a retired key's last token expires. Destroyed is set once the private key is deleted and only the certificate
 	// remains to be removed.
 	LastTokenExpiry time.Time `json:"over,omitzero"`
@@ -107,8 +107,8 @@ const (
 // SignerSteps lists every step.
 func SignerSteps() []SignerStep { return []SignerStep{MakeKey, ImportKey, TryKey, DestroyKey} }
 
-// A plannedStep is a step with the time at which it is due. A zero time means at once.
-type plannedStep struct {
+// A plannedSignerStep is a step with the time at which it is due. A zero time means at once.
+type plannedSignerStep struct {
 	step SignerStep
 	at   time.Time
 }
@@ -130,68 +130,68 @@ func (s Signer) Next(now time.Time) (SignerStep, time.Time) {
 		steps[i].at = clock.Later(p.at, time.Unix(0, 0)) // a zero time means at once here, but never to the caller
 	}
 
-	first := slices.MinFunc(steps, func(a, b plannedStep) int { return a.at.Compare(b.at) })
+	first := slices.MinFunc(steps, func(a, b plannedSignerStep) int { return a.at.Compare(b.at) })
 	return first.step, first.at
 }
 
 // renewalSteps returns the steps that replace the current key, or create the first.
-func (s Signer) renewalSteps(now time.Time) []plannedStep {
+func (s Signer) renewalSteps(now time.Time) []plannedSignerStep {
 	next, hasNext := s.Key(KeyNext)
 	current, hasCurrent := s.Key(KeyCurrent)
 
 	switch {
 	case !hasNext && !hasCurrent:
-		return []plannedStep{{step: MakeKey}}
+		return []plannedSignerStep{{step: MakeKey}}
 
 	case !hasNext:
-		steps := []plannedStep{{MakeKey, current.NotAfter.Add(-s.RenewBefore)}}
+		steps := []plannedSignerStep{{MakeKey, current.NotAfter.Add(-s.RenewBefore)}}
 		if s.Directory != "" && s.LostTrust() { // trust is lost, for example, when Vault is restored from an old snapshot
-			steps = append(steps, s.regainTrust(current))
+			steps = append(steps, s.stepAfterKeyRefusal(current))
 		}
 		return steps
 
 	case s.KeyExpiresTooSoon(next, now): // The next key's certificate was not imported in time.
-		return []plannedStep{{step: MakeKey}}
+		return []plannedSignerStep{{step: MakeKey}}
 
-	case s.canImportCertificate() && (!next.Imported || !next.TrialFailedAt.IsZero()):
+	case s.canImportCertificate() && (!next.CertificateImported || !next.TrialFailedAt.IsZero()):
 		// Import again after a failed key test, in case the certificate was removed from the domain.
-		return []plannedStep{{ImportKey, keyRetryAt(next.ImportTried, now)}}
+		return []plannedSignerStep{{ImportKey, keyRetryAt(next.ImportTried, now)}}
 	}
 	return nil
 }
 
 // trialSteps returns the planned steps that test whether the identity domain trusts the signer's keys.
-func (s Signer) trialSteps(now time.Time) []plannedStep {
+func (s Signer) trialSteps(now time.Time) []plannedSignerStep {
 	if !s.Configured() {
 		return nil
 	}
 
-	var steps []plannedStep
+	var steps []plannedSignerStep
 	current, hasCurrent := s.Key(KeyCurrent)
 	if hasCurrent && s.Health.State == "" { // a change of settings has cleared Health, so test the key again
-		steps = append(steps, plannedStep{step: TryKey})
+		steps = append(steps, plannedSignerStep{step: TryKey})
 	}
-	if at := s.UnreachableFailures().retryAt(); !at.IsZero() {
-		steps = append(steps, plannedStep{TryKey, at})
+	if at := s.UnreachableFailures().confirmationRetryAt(); !at.IsZero() {
+		steps = append(steps, plannedSignerStep{TryKey, at})
 	}
 
 	next, hasNext := s.Key(KeyNext)
 	failing := s.Health.State == SignerRefused || s.Health.State == SignerUnreachable
 	switch {
 	case hasNext:
-		steps = append(steps, plannedStep{TryKey, keyRetryAt(next.TrialFailedAt, now)})
+		steps = append(steps, plannedSignerStep{TryKey, keyRetryAt(next.TrialFailedAt, now)})
 	case hasCurrent && failing: // Keep testing, since there may be no integration whose checks would notice a recovery.
-		steps = append(steps, plannedStep{TryKey, keyRetryAt(clock.Later(current.TrialFailedAt, s.Health.Since), now)})
+		steps = append(steps, plannedSignerStep{TryKey, keyRetryAt(clock.Later(current.TrialFailedAt, s.Health.Since), now)})
 	}
 	return steps
 }
 
 // cleanupSteps returns a step for each retired key.
-func (s Signer) cleanupSteps() []plannedStep {
-	var steps []plannedStep
+func (s Signer) cleanupSteps() []plannedSignerStep {
+	var steps []plannedSignerStep
 	for _, k := range s.Keys {
 		if k.Phase == KeyRetired {
-			steps = append(steps, plannedStep{DestroyKey, s.nextKeyCleanupAt(k)})
+			steps = append(steps, plannedSignerStep{DestroyKey, s.nextKeyCleanupAt(k)})
 		}
 	}
 	return steps
@@ -203,21 +203,21 @@ func (s Signer) LostTrust() bool {
 	return s.Health.State == SignerRefused && s.Health.Refusal == oracle.ClientRefused
 }
 
-// regainTrust returns the next step after the domain refuses the current key: retest the key, then replace it (at most once a day).
-func (s Signer) regainTrust(current SigningKey) plannedStep {
+// stepAfterKeyRefusal returns the next step after the domain refuses the current key: retest the key, then replace it (at most once a day).
+func (s Signer) stepAfterKeyRefusal(current SigningKey) plannedSignerStep {
 	if !current.TrialFailedAt.After(s.Health.Since) {
-		return plannedStep{TryKey, s.Health.Since.Add(confirmDelay)}
+		return plannedSignerStep{TryKey, s.Health.Since.Add(confirmDelay)}
 	}
-	return plannedStep{MakeKey, current.CreatedEarlyAt.Add(Day)}
+	return plannedSignerStep{MakeKey, current.CreatedEarlyAt.Add(Day)}
 }
 
-// DomainFull reports whether the import of the next certificate must wait for the removal of an old one.
-func (s Signer) DomainFull() bool { return len(s.Keys) > MaxCertificates }
+// CertificateLimitReached reports whether the import of the next certificate must wait for the removal of an old one.
+func (s Signer) CertificateLimitReached() bool { return len(s.Keys) > MaxCertificates }
 
 // DestroyAt returns when to destroy a retired key, which is normally when its last token expires. For the oldest retired key it
 // returns zero, meaning at once, if the domain has no room for the next certificate.
 func (s Signer) DestroyAt(k SigningKey) time.Time {
-	if oldest, _ := s.Key(KeyRetired); s.Directory != "" && s.DomainFull() && oldest.Alias == k.Alias {
+	if oldest, _ := s.Key(KeyRetired); s.Directory != "" && s.CertificateLimitReached() && oldest.Alias == k.Alias {
 		return time.Time{}
 	}
 	return k.LastTokenExpiry
@@ -246,7 +246,7 @@ func (k SigningKey) KeepMetadataUntil() time.Time {
 // MayDropKeyMetadata reports whether a destroyed key's metadata may be dropped, although its certificate may still be in the identity
 // domain. If the directory imported the certificate, the metadata stays until the certificate is removed, to count towards MaxCertificates.
 func (s Signer) MayDropKeyMetadata(k SigningKey, now time.Time) bool {
-	return (!k.Imported || s.Directory == "") && !k.KeepMetadataUntil().After(now)
+	return (!k.CertificateImported || s.Directory == "") && !k.KeepMetadataUntil().After(now)
 }
 
 // KeyExpiresTooSoon reports whether the next key expires too soon to be useful.
@@ -264,7 +264,7 @@ func keyRetryAt(tried, now time.Time) time.Time {
 
 // canImportCertificate reports whether the engine can add a certificate to the identity domain by itself.
 func (s Signer) canImportCertificate() bool {
-	return s.Directory != "" && s.Configured() && !s.DomainFull()
+	return s.Directory != "" && s.Configured() && !s.CertificateLimitReached()
 }
 
 // AfterKeyPromotion returns the signer with the given key as the current one. The old key is retired and kept until its last token expires.

@@ -7,9 +7,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// KeyResult is the domain's answer to a token request that was signed with one key.
-type KeyResult struct {
-	User                string
+// KeyTokenRequestResult is the domain's answer to a token request that was signed with one key.
+type KeyTokenRequestResult struct {
+	Username            string
 	Refusal             oracle.TokenRefusal
 	Answer              oracle.Answer
 	RefusalCausedByUser bool // the refusal is due to the user, so it does not indicate a problem with the key
@@ -18,7 +18,7 @@ type KeyResult struct {
 // AfterRequests returns the signer updated with the results of token requests, and reports whether the change is worth storing. The results
 // are indexed by key alias. If a request signed with the new key (KeyNext) succeeded, that key becomes current. If the request failed, the
 // signer's health is affected only if there is no current key.
-func (s Signer) AfterRequests(results map[string]KeyResult, now time.Time) (Signer, bool) {
+func (s Signer) AfterRequests(results map[string]KeyTokenRequestResult, now time.Time) (Signer, bool) {
 	next, waits := s.Key(KeyNext)
 	promoted := waits && results[next.Alias].Answer.Outcome == oracle.OK
 	if promoted {
@@ -46,13 +46,13 @@ func (s Signer) AfterRequests(results map[string]KeyResult, now time.Time) (Sign
 
 	health, changed := s.Health.AfterTokenAnswer(result.Refusal, result.Answer, now)
 	s.Health = health
-	s.Health.TestedUsername = result.User
+	s.Health.TestedUsername = result.Username
 	return s, changed || promoted
 }
 
 // AfterTrial returns the signer updated with the results of a test of its keys, which are indexed by key alias. Besides the changes of
 // AfterRequests, it records when and why each key failed, to schedule the next test.
-func (s Signer) AfterTrial(results map[string]KeyResult, now time.Time) Signer {
+func (s Signer) AfterTrial(results map[string]KeyTokenRequestResult, now time.Time) Signer {
 	s, _ = s.AfterRequests(results, now)
 	s.Keys = slices.Clone(s.Keys)
 	for i, k := range s.Keys {

@@ -24,10 +24,10 @@ type Snapshot struct {
 	ConfigModified      time.Time
 	PasswordLoginsEndAt time.Time // the mount's password_end_date, or zero
 
-	ValidationMessages []string // a sentence for each validation rule that the stored entry breaks, and for a command that repairs it
-	StorageFailing     bool     // the last attempt to write to storage, or to store this integration's results, failed
-	Usage              Usage
-	DirectoryPassword  ExpiryTimes // the age of a fusion directory's own password
+	RuleViolationMessages []string // a sentence for each validation rule that the stored entry breaks, and for a command that repairs it
+	StorageFailing        bool     // the last attempt to write to storage, or to store this integration's results, failed
+	Usage                 Usage
+	DirectoryPassword     ExpiryTimes // the age of a fusion directory's own password
 	// PodPasswordLoginAt is when any integration last logged in to this pod by password.
 	PodPasswordLoginAt time.Time
 	Mount              shell.Mount // the mount's path, which the commands in advice name; set by WithMount
@@ -36,7 +36,7 @@ type Snapshot struct {
 // Usage describes the reads of an integration that has both a password and a signer.
 type Usage struct {
 	PasswordReadAt, TokenReadAt time.Time // when applications last asked for the password and for a token
-	Since                       time.Time // when the recording of reads began
+	RecordedSince               time.Time // when the recording of reads began
 }
 
 // UsageWindow is how long a credential counts as in use after a read. It covers monthly jobs.
@@ -71,16 +71,16 @@ func (s Snapshot) EffectiveRecord() Record {
 	// Show the refusal as if a check had found it. An application's report is not a check, so it leaves LastCheck unchanged.
 	r.LastLoginResult = LoginRefused
 	r.Modules = nil
-	r.Failures = 0
-	r.Cause = ""
+	r.InconclusiveCheckCount = 0
+	r.FailureReason = ""
 	if !refusal.OnlyReported() {
-		r.LastCheck = cmp.Or(refusal.last, s.Integration.BecameCurrent)
+		r.LastCheck = cmp.Or(refusal.last, s.Integration.CredentialStoredAt)
 	}
 	return r
 }
 
-// RecordWithNextSlot returns the record to store after a token check. If a scheduled check was due, the record gets the time of the next check.
-func (s Snapshot) RecordWithNextSlot(now time.Time) Record {
+// RecordWithSlotAdvancedIfDue returns the record to store after a token check. If a scheduled check was due, the record gets the time of the next check.
+func (s Snapshot) RecordWithSlotAdvancedIfDue(now time.Time) Record {
 	r := s.storedRecordForSubject()
 	if !s.NextCheckSlot(now).After(now) {
 		r = r.withNextCheckSlot(s, now)
@@ -102,7 +102,7 @@ func (s Snapshot) storedRecordForSubject() Record {
 		r.NextCheckSlot = s.Record.NextCheckSlot
 		r.SlotComputedAt = s.Record.SlotComputedAt
 		r.CheckScheduleKey = s.Record.CheckScheduleKey
-		r.Reported = s.Record.Reported
+		r.ReportedState = s.Record.ReportedState
 
 		if s.refusedBeforeEdit() {
 			r = r.withLoginOf(s.Record)
@@ -111,7 +111,7 @@ func (s Snapshot) storedRecordForSubject() Record {
 	}
 
 	// If Oracle has accepted the new credential, a check is due at once, because there are no results for its modules yet.
-	if at := s.Integration.BecameCurrent; s.Integration.Rotation.StoredPasswordWorked && !at.IsZero() {
+	if at := s.Integration.CredentialStoredAt; s.Integration.Rotation.StoredPasswordWorked && !at.IsZero() {
 		r.NextCheckSlot = at
 		r.SlotComputedAt = at
 		r.CheckScheduleKey = s.Policy.CheckScheduleKey()

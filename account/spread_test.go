@@ -28,7 +28,7 @@ func TestNextSlotSpreadsEvenly(t *testing.T) {
 				first, last := time.Time{}, time.Time{}
 				slots := make([]time.Time, 0, n)
 				for _, integration := range names(form, n) {
-					slot := policy.NextSlot(integration, accounttest.Start.Add(-time.Nanosecond)) // 06:00 is a slot of both crons
+					slot := policy.NextCheckSlot(integration, accounttest.Start.Add(-time.Nanosecond)) // 06:00 is a slot of both crons
 					slots = append(slots, slot)
 					if first.IsZero() || slot.Before(first) {
 						first = slot

@@ -13,17 +13,19 @@ const copyWarningPeriod = 2 * Day
 
 // standbyInTrouble reports whether a pair's standby needs a person.
 func (s Snapshot) standbyInTrouble(now time.Time) bool {
-	return s.StandbyStopsRotation(now) || s.CopyExpiresSoon(now)
+	return s.StandbyStopsRotation(now) || s.StandbyCopyExpiresSoon(now)
 }
 
-// CopyExpiresSoon reports whether the standby's password expires within copyWarningPeriod or has expired, in a pair whose applications may
+// StandbyCopyExpiresSoon reports whether the standby's password expires within copyWarningPeriod or has expired, in a pair whose applications may
 // still use a copy of that password.
-func (s Snapshot) CopyExpiresSoon(now time.Time) bool { return reached(s.copyExpiryWarnFrom(), now) }
+func (s Snapshot) StandbyCopyExpiresSoon(now time.Time) bool {
+	return reached(s.standbyExpiryWarnFrom(), now)
+}
 
-// copyExpiryWarnFrom returns when the status starts to warn about the expiry of the standby's password. It returns zero unless Oracle
+// standbyExpiryWarnFrom returns when the status starts to warn about the expiry of the standby's password. It returns zero unless Oracle
 // enforces that expiry and auto_rotate is off, as it is for a pair whose passwords applications copy.
-func (s Snapshot) copyExpiryWarnFrom() time.Time {
-	if s.Standby == nil || !s.Integration.NoAutoRotate || s.Standby.Expiry().IsZero() || s.Standby.outlivesMaxAge() {
+func (s Snapshot) standbyExpiryWarnFrom() time.Time {
+	if s.Standby == nil || !s.Integration.NoAutoRotate || s.Standby.Expiry().IsZero() || s.Standby.maxAgeUnenforced() {
 		return time.Time{}
 	}
 	return s.Standby.Expiry().Add(-copyWarningPeriod)

@@ -22,12 +22,12 @@ func AccessKinds() []AccessKind { return []AccessKind{AccessPassword, AccessToke
 
 // TokenAccess holds the results of an integration's token checks, and its signer. With a client secret, only Record is set.
 type TokenAccess struct {
-	SignerName string
-	Signer     Signer
-	NotServed  error  // why the signer's settings no longer allow this user, or nil
-	Record     Record // the results of token checks
+	SignerName   string
+	Signer       Signer
+	NotServedErr error  // why the signer's settings no longer allow this user, or nil
+	Record       Record // the results of token checks
 
-	StandbyNotServed error // why the signer's settings no longer allow the standby's user, or nil
+	StandbyNotServedErr error // why the signer's settings no longer allow the standby's user, or nil
 }
 
 // AccessKind returns the kind of credential that the integration offers.
@@ -71,9 +71,9 @@ func (s Snapshot) TokenRecord() Record {
 
 // withoutDomainFailure returns the record after the identity domain has issued a token again.
 func (r Record) withoutDomainFailure() Record {
-	r.Failures = 0
-	r.Cause = ""
-	r.CauseDetail = ""
+	r.InconclusiveCheckCount = 0
+	r.FailureReason = ""
+	r.FailureDetail = ""
 	r.FailedAtDomain = false
 	return r
 }
@@ -82,14 +82,14 @@ func (r Record) withoutDomainFailure() Record {
 func (s Snapshot) signerRecovered() bool {
 	r := s.Token.Record
 	health := s.Token.Signer.Health
-	gotNoToken := r.FailedAtDomain || r.Cause == ReasonTokenDenied
+	gotNoToken := r.FailedAtDomain || r.FailureReason == ReasonTokenDenied
 	return gotNoToken && health.State == SignerOK && health.Since.After(r.LastCheck)
 }
 
 // TokenSharesOutage reports whether the pod has answered neither the last check of the token nor that of the password.
 func (s Snapshot) TokenSharesOutage() bool {
 	r := s.TokenRecord()
-	return r.Failures > 0 && !r.FailedAtDomain && s.EffectiveRecord().Failures > 0
+	return r.InconclusiveCheckCount > 0 && !r.FailedAtDomain && s.EffectiveRecord().InconclusiveCheckCount > 0
 }
 
 // tokenOnlyRecord returns the record of an integration without a password. The results come from the token checks. The subject, the
@@ -100,7 +100,7 @@ func (s Snapshot) tokenOnlyRecord(own Record) Record {
 	r.NextCheckSlot = own.NextCheckSlot
 	r.SlotComputedAt = own.SlotComputedAt
 	r.CheckScheduleKey = own.CheckScheduleKey
-	r.Reported = own.Reported
+	r.ReportedState = own.ReportedState
 	return r
 }
 
@@ -115,33 +115,33 @@ func RecordAfterTokenCheck(s Snapshot, f oracle.SurveyResult, refusal oracle.Tok
 	case refusal != oracle.NotRefused: // There was no token to send to the pod.
 		r.LastLoginResult = LoginNever
 		r.Modules = nil
-		r.Failures = 0
-		r.Cause = ReasonTokenDenied
-		r.CauseDetail = AnswerText(f.Cause)
+		r.InconclusiveCheckCount = 0
+		r.FailureReason = ReasonTokenDenied
+		r.FailureDetail = AnswerText(f.Cause)
 
 	case f.Login == oracle.LoginAccepted:
 		r = r.withAccepted(s.Integration, f, leastPrivilege, now)
 
 	case f.Login == oracle.LoginRefused:
 		r = r.withLoginResult(LoginRefused)
-		r.TokenExplanation = f.Cause.Detail
+		r.PodTokenRefusalText = f.Cause.Detail
 		r.Modules = nil
 
 	default:
-		r = r.withoutDenial(s.Ledger).withFailure(s.Integration, f)
+		r = r.withoutTokenDenial(s.Ledger).withFailure(s.Integration, f)
 	}
 	return r
 }
 
-// withoutDenial returns the record without the cause ReasonTokenDenied. If the ledger shows that the pod refused a token before the
+// withoutTokenDenial returns the record without the cause ReasonTokenDenied. If the ledger shows that the pod refused a token before the
 // identity domain's denial, the record shows that refusal again.
-func (r Record) withoutDenial(l lockout.Ledger) Record {
-	if r.Cause != ReasonTokenDenied {
+func (r Record) withoutTokenDenial(l lockout.Ledger) Record {
+	if r.FailureReason != ReasonTokenDenied {
 		return r
 	}
 
-	r.Cause = ""
-	r.CauseDetail = ""
+	r.FailureReason = ""
+	r.FailureDetail = ""
 	if l.RefusedTokens() > 0 {
 		r.LastLoginResult = LoginRefused
 	}
@@ -151,7 +151,7 @@ func (r Record) withoutDenial(l lockout.Ledger) Record {
 // RecordAfterTokenHeld returns the record after the identity domain issued a token that the lockout guard did not allow to be sent to the
 // pod. It clears ReasonTokenDenied, since the domain issues tokens for the user again.
 func RecordAfterTokenHeld(s Snapshot, now time.Time) Record {
-	r := s.TokenRecord().withoutDenial(s.Ledger)
+	r := s.TokenRecord().withoutTokenDenial(s.Ledger)
 	r.TokenRetryAt = time.Time{}
 	if s.UnreachableDomainURL() != "" {
 		r = r.withoutDomainFailure()
@@ -176,8 +176,8 @@ func RecordAfterTokenDenied(s Snapshot, refusal oracle.TokenRefusal, answer orac
 	return r
 }
 
-// RecordAfterTokenIssued returns the record after the identity domain issued a token to a reader again, with a check due at once.
-func RecordAfterTokenIssued(s Snapshot, now time.Time) Record {
+// RecordAfterTokenIssuedAgain returns the record after the identity domain issued a token to a reader again, with a check due at once.
+func RecordAfterTokenIssuedAgain(s Snapshot, now time.Time) Record {
 	r := RecordAfterTokenHeld(s, now)
 	r.TokenRetryAt = now
 	return r

@@ -8,9 +8,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// TokenChecksAwaitPassword reports whether token checks are suspended until a password login succeeds. Refused tokens and failed logins
+// TokenChecksSuspended reports whether token checks are suspended until a password login succeeds. Refused tokens and failed logins
 // share one limit (lockout.MaxInARow), so sending more tokens could leave no attempts for retrying the password.
-func (s Snapshot) TokenChecksAwaitPassword() bool {
+func (s Snapshot) TokenChecksSuspended() bool {
 	tokensOutlivedPassword := slices.ContainsFunc(s.Ledger.Charges, func(c lockout.Charge) bool { return c.TokenAcceptedLater })
 	return s.AccessKind() == AccessBoth && s.Ledger.RefusedTokens() > 0 && !tokensOutlivedPassword
 }
@@ -34,13 +34,13 @@ func (s Snapshot) NextTokenCheckAt(now time.Time) time.Time {
 		due = clock.Earlier(due, r.TokenRetryAt)
 	case s.signerRecovered():
 		due = clock.Earlier(due, s.Token.Signer.Health.Since)
-	case s.TokenChecksAwaitPassword(): // The remaining attempts are kept for the password, so no check comes early.
+	case s.TokenChecksSuspended(): // The remaining attempts are kept for the password, so no check comes early.
 	case r.LastLoginResult == LoginRefused:
 		due = s.refusedTokenCheckAt(r, due, now)
 	// A client secret has no signer whose key tests would show whether the domain's outage lasts, so an early check has to.
-	case s.UnreachableDomainURL() != "" && r.Failures < s.Policy.FailureThreshold:
+	case s.UnreachableDomainURL() != "" && r.InconclusiveCheckCount < s.Policy.FailureThreshold:
 		due = clock.Earlier(due, r.LastCheck.Add(LastingFaultThreshold))
-	case r.Cause == ReasonTokenDenied || r.Failures > 0:
+	case r.FailureReason == ReasonTokenDenied || r.InconclusiveCheckCount > 0:
 		due = clock.Earlier(due, r.LastCheck.Add(keyRetryDelay))
 	}
 

@@ -19,7 +19,7 @@ type Verdict struct {
 	State      State
 	Severity   Severity
 	Reason     Reason
-	Confidence Confidence
+	Confidence StateConfidence
 	Expiry     time.Time // zero if there is none or it is unknown
 	// RaisedToCritical is set if the severity is critical instead of the reason's usual one, because applications read a password that does not
 	// work or has expired.
@@ -49,23 +49,23 @@ func (a assessment) problem() Verdict {
 	switch {
 	case a.Integration.Disabled: // An operator has disabled the integration.
 		return verdictOf(ReasonDisabledInVault, Confirmed)
-	case a.alerts(a.password, a.now) && !a.tokensReplacePassword(): // The password has a critical problem that tokens do not make up for.
+	case a.isCriticalDespitePause(a.password, a.now) && !a.tokensReplacePassword(): // The password has a critical problem that tokens do not make up for.
 		return a.password
-	case a.alerts(a.token, a.now) && a.tokensUsed(): // Tokens fail, and applications use them.
+	case a.isCriticalDespitePause(a.token, a.now) && a.tokensUsed(): // Tokens fail, and applications use them.
 		return a.token
 	}
 
 	if warnings := a.warnings(); len(warnings) > 0 {
 		return warnings[0]
 	}
-	return a.primary()
+	return a.passwordOrTokenVerdict()
 }
 
 // A warningList collects the warnings that apply to an integration. The status shows the first as its reason, and names the
 // others in its message.
 type warningList []Verdict
 
-func (l *warningList) addIf(holds bool, reason Reason, confidence Confidence) {
+func (l *warningList) addIf(holds bool, reason Reason, confidence StateConfidence) {
 	if holds {
 		*l = append(*l, verdictOf(reason, confidence))
 	}
@@ -75,7 +75,7 @@ func (l *warningList) addIf(holds bool, reason Reason, confidence Confidence) {
 func (a assessment) warnings() (l warningList) {
 	loginWorks := a.password.State.LoginWorks()
 	lastAttempt := a.Ledger.AtLastAttempt(a.now)
-	checked := a.primary().Reason != ReasonNeverChecked
+	checked := a.passwordOrTokenVerdict().Reason != ReasonNeverChecked
 	passwordChecked := checked && !a.Integration.NoPassword
 
 	// A critical problem of the password is only a warning here, because applications use only tokens, which work.
@@ -98,7 +98,7 @@ func (a assessment) warnings() (l warningList) {
 	}
 	l.addIf(passwordChecked && a.token.critical() && !a.tokenFailureMayBeOutage(), ReasonTokenTrouble, Confirmed)
 
-	l.addIf(checked && a.misconfigured(a.now), ReasonConfigurationTrouble, Confirmed)
+	l.addIf(checked && a.hasLatentConfigProblem(a.now), ReasonConfigurationTrouble, Confirmed)
 	return l
 }
 
@@ -120,9 +120,9 @@ func (a assessment) rotationPreventsExpiry(v Verdict) bool {
 	return v.Reason == ReasonExpiring && a.rotatesInTime(a.now)
 }
 
-// engineWarnings returns the warnings about an unconfirmed password change and about failing storage, which a pause does not hide. They
+// warningsDespitePause returns the warnings about an unconfirmed password change and about failing storage, which a pause does not hide. They
 // rank after all other warnings.
-func (a assessment) engineWarnings() (l warningList) {
+func (a assessment) warningsDespitePause() (l warningList) {
 	l.addIf(a.Integration.Rotation.unconfirmed(a.now), ReasonUnconfirmed, NoConfidence)
 	l.addIf(a.StorageFailing, ReasonStorageFailing, NoConfidence)
 	return l
@@ -130,14 +130,14 @@ func (a assessment) engineWarnings() (l warningList) {
 
 func (a assessment) paused() bool { return a.now.Before(a.Integration.PausedUntil) }
 
-// verdictToShow returns problem if it is critical or a warning, and no pause hides it. Otherwise it returns the first of engineWarnings, or
+// verdictToShow returns problem if it is critical or a warning, and no pause hides it. Otherwise it returns the first of warningsDespitePause, or
 // else paused during a pause, or else problem after all. The warning of an expiry that a rotation will prevent also ranks last, because
 // nobody is notified of it.
 func (a assessment) verdictToShow(problem Verdict) Verdict {
-	if a.alerts(problem, a.now) || (problem.warning() && !a.paused() && !a.rotationPreventsExpiry(problem)) {
+	if a.isCriticalDespitePause(problem, a.now) || (problem.warning() && !a.paused() && !a.rotationPreventsExpiry(problem)) {
 		return problem
 	}
-	if warnings := a.engineWarnings(); len(warnings) > 0 {
+	if warnings := a.warningsDespitePause(); len(warnings) > 0 {
 		return warnings[0]
 	}
 
@@ -159,17 +159,17 @@ func PasswordVerdict(s Snapshot, now time.Time) Verdict {
 
 func passwordRules() []rule {
 	return []rule{
-		unresolvedRotation,  // yields rotation_unresolved, which is critical
-		observedProblem,     // yields account_locked, inactive, password_must_change or password_expired, in that order; all critical
-		loginRefused,        // yields unlocked_waiting, a known cause of a 401, or login_refused, in that order; all critical
-		unverifiedRotation,  // rotation_unsettled is critical; rotation_unverified is a warning unless applications cannot log in
-		podUnreachable,      // yields host_not_allowed, a warning, or a critical reason such as login_unanswered or timeout
-		moduleForbidden,     // all_modules_forbidden is critical; module_forbidden is a warning
-		moduleMissing,       // yields module_not_found, a warning
-		moduleError,         // yields module_error, a warning
-		nearExpiry,          // password_past_expiry is critical; password_expiring and password_past_max_age are warnings
-		expiredUnchecked,    // yields never_checked, raised to critical
-		loginAndModulesWork, // yields logged_in or no_rows, both ok
+		unresolvedRotation,   // yields rotation_unresolved, which is critical
+		observedProblem,      // yields account_locked, inactive, password_must_change or password_expired, in that order; all critical
+		loginRefused,         // yields unlocked_waiting, a known cause of a 401, or login_refused, in that order; all critical
+		unverifiedRotation,   // rotation_unsettled is critical; rotation_unverified is a warning unless applications cannot log in
+		podUnreachable,       // yields host_not_allowed, a warning, or a critical reason such as login_unanswered or timeout
+		moduleForbidden,      // all_modules_forbidden is critical; module_forbidden is a warning
+		moduleMissing,        // yields module_not_found, a warning
+		moduleError,          // yields module_error, a warning
+		nearExpiry,           // password_past_expiry is critical; password_expiring and password_past_max_age are warnings
+		expiredNeverVerified, // yields never_checked, raised to critical
+		loginAndModulesWork,  // yields logged_in or no_rows, both ok
 	}
 }
 
@@ -183,7 +183,7 @@ func (s Snapshot) worstOf(r Record, now time.Time, rules ...rule) Verdict {
 			continue
 		}
 		v = v.withStateAndSeverity()
-		if s.alerts(v, now) {
+		if s.isCriticalDespitePause(v, now) {
 			return v
 		}
 		if first.Reason == "" {
@@ -197,9 +197,9 @@ func (s Snapshot) worstOf(r Record, now time.Time, rules ...rule) Verdict {
 	return first
 }
 
-// alerts reports whether v is critical, and no pause hides it. A pause hides an unreachable pod, because that is usual during maintenance.
+// isCriticalDespitePause reports whether v is critical, and no pause hides it. A pause hides an unreachable pod, because that is usual during maintenance.
 // It does not if applications have reported so many failed logins that they have stopped until an operator acts.
-func (s Snapshot) alerts(v Verdict, now time.Time) bool {
+func (s Snapshot) isCriticalDespitePause(v Verdict, now time.Time) bool {
 	atDomain := v.Reason == ReasonSignerTrouble || v.Reason == ReasonDomainUnreachable
 	maintenance := v.State == StateUnreachable && !atDomain && !s.Ledger.AtMaxWithReaderFailures()
 	hidden := maintenance && now.Before(s.Integration.PausedUntil)
@@ -218,7 +218,7 @@ func tokenReason(s Snapshot, now time.Time) Reason {
 		return ReasonDisabledInVault
 	case s.Token.Signer.Disabled:
 		return ReasonSignerDisabled
-	case s.Token.NotServed != nil:
+	case s.Token.NotServedErr != nil:
 		return ReasonNotSigned
 	case observed.Reason == ReasonLocked, observed.Reason == ReasonInactive: // the other problems concern only the password
 		return observed.Reason
@@ -226,7 +226,7 @@ func tokenReason(s Snapshot, now time.Time) Reason {
 		return signerFault
 	case r.LastLoginResult == LoginRefused:
 		return ReasonTokenRefused
-	case r.Cause == ReasonTokenDenied:
+	case r.FailureReason == ReasonTokenDenied:
 		return ReasonTokenDenied
 	}
 
@@ -270,8 +270,8 @@ func assess(s Snapshot, now time.Time) assessment {
 	return a
 }
 
-// primary returns the verdict for the password, or for tokens if there is no password.
-func (a assessment) primary() Verdict {
+// passwordOrTokenVerdict returns the verdict for the password, or for tokens if there is no password.
+func (a assessment) passwordOrTokenVerdict() Verdict {
 	if a.Integration.NoPassword {
 		return a.token
 	}
@@ -286,8 +286,8 @@ func (a assessment) tokensUsed() bool { return a.Integration.NoPassword || a.Tok
 // so the token's first failure is not reported until the password has a result.
 func (a assessment) tokenFailureMayBeOutage() bool {
 	r := a.TokenRecord()
-	awaitsPassword := r.Failures == 1 && !r.FailedAtDomain && a.EffectiveRecord().LastCheck.Before(r.LastCheck)
-	return a.token.Reason == r.Cause && (a.TokenSharesOutage() || awaitsPassword)
+	awaitsPassword := r.InconclusiveCheckCount == 1 && !r.FailedAtDomain && a.EffectiveRecord().LastCheck.Before(r.LastCheck)
+	return a.token.Reason == r.FailureReason && (a.TokenSharesOutage() || awaitsPassword)
 }
 
 // tokensReplacePassword reports whether the password's problem does not affect applications, because they use only tokens, which work. It
@@ -307,7 +307,7 @@ func (s Snapshot) OnlyPasswordGetsErrors(now time.Time) bool {
 
 func (a assessment) onlyPasswordGetsErrors() bool {
 	errorReasons := []Reason{ReasonAllModulesForbidden, ReasonRequestForbidden, ReasonBlockedByFirewall, ReasonUnexpectedContent, ReasonNoOracleAPI}
-	return slices.Contains(errorReasons, a.password.Reason) && a.TokenRecord().Failures == 0 && a.TokenAccessedModule()
+	return slices.Contains(errorReasons, a.password.Reason) && a.TokenRecord().InconclusiveCheckCount == 0 && a.TokenAccessedModule()
 }
 
 // TokenVerdict returns the verdict for token access, which uses the same states as password access.
@@ -327,7 +327,7 @@ func judgeToken(s Snapshot, now time.Time) Verdict {
 }
 
 // verdictOf returns the verdict for a reason.
-func verdictOf(reason Reason, confidence Confidence) Verdict {
+func verdictOf(reason Reason, confidence StateConfidence) Verdict {
 	return Verdict{Reason: reason, Confidence: confidence}.withStateAndSeverity()
 }
 

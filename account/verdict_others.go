@@ -14,7 +14,7 @@ func (s Snapshot) OtherWarnings(shown Verdict, now time.Time) (others []Verdict)
 	}
 
 	a := assess(s, now)
-	all := a.engineWarnings()
+	all := a.warningsDespitePause()
 	if !a.paused() {
 		all = append(a.warnings(), all...)
 	}

@@ -15,19 +15,19 @@ func TestStandbyExpiryChangesStateAtFixedTime(t *testing.T) {
 	s := accounttest.Snapshot()
 	s.Integration.PasswordSet = accounttest.Start.Add(60 * account.Day)
 	accounttest.BesideStandby()(&s)
-	s.Record.Reported = account.FirstState(s, accounttest.Start.Add(60*account.Day))
-	if want := accounttest.Start.Add(76 * account.Day); !s.Record.Reported.ChangesAt.Equal(want) {
-		t.Errorf("it changes at %v, want %v: the warning for the standby", s.Record.Reported.ChangesAt, want)
+	s.Record.ReportedState = account.FirstState(s, accounttest.Start.Add(60*account.Day))
+	if want := accounttest.Start.Add(76 * account.Day); !s.Record.ReportedState.ChangesAt.Equal(want) {
+		t.Errorf("it changes at %v, want %v: the warning for the standby", s.Record.ReportedState.ChangesAt, want)
 	}
 
 	late := accounttest.Start.Add(100 * account.Day)
 	once, verdict := account.StateAt(s, late)
-	if verdict.Reason != account.ReasonStandbyTrouble || once.State != account.StateOK || once.Seq != s.Record.Reported.Seq+1 {
+	if verdict.Reason != account.ReasonStandbyTrouble || once.State != account.StateOK || once.Seq != s.Record.ReportedState.Seq+1 {
 		t.Errorf("got %+v, %s", once, verdict.Reason)
 	}
 
 	for at := accounttest.Start.Add(61 * account.Day); at.Before(late); at = at.Add(7 * time.Hour) {
-		s.Record.Reported, _ = account.StateAt(s, at)
+		s.Record.ReportedState, _ = account.StateAt(s, at)
 	}
 	if often, _ := account.StateAt(s, late); often != once {
 		t.Errorf("asked once: %+v\nasked often: %+v", once, often)

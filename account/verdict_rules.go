@@ -21,7 +21,7 @@ func passwordsEnded(s Snapshot, now time.Time) (Verdict, bool) {
 	if !s.PasswordLoginsEnded() {
 		return Verdict{}, false
 	}
-	if token := judgeToken(s, now); s.alerts(token, now) {
+	if token := judgeToken(s, now); s.isCriticalDespitePause(token, now) {
 		return token, true
 	}
 	return Verdict{Reason: ReasonPasswordLoginsEnded, Confidence: Inferred, RaisedToCritical: InUse(s.Usage.PasswordReadAt, now)}, true
@@ -81,7 +81,7 @@ func loginRefused(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 func (s Snapshot) causeOfRefusal(now time.Time) Verdict {
 	status, fresh := s.Ledger.FreshStatus()
 	expiry := s.Expiry()
-	pastMaxAge := !expiry.IsZero() && !now.Before(expiry) && !s.outlivesMaxAge()
+	pastMaxAge := !expiry.IsZero() && !now.Before(expiry) && !s.maxAgeUnenforced()
 	expiryRuledOut := fresh && status.Expired == oracle.No && !s.Ledger.Observation.ObservedAt.Before(expiry)
 
 	switch {
@@ -89,7 +89,7 @@ func (s Snapshot) causeOfRefusal(now time.Time) Verdict {
 		return Verdict{Reason: ReasonNoSuchUser, Confidence: Confirmed}
 	case fresh && s.setElsewhere():
 		return Verdict{Reason: ReasonSetElsewhere, Confidence: Inferred}
-	case fresh && BlamesPassword(status):
+	case fresh && SuggestsWrongPassword(status):
 		return Verdict{Reason: ReasonWrongPassword, Confidence: Inferred}
 	case pastMaxAge && !expiryRuledOut:
 		return Verdict{Reason: ReasonLoginRefusedPastAge, Confidence: Inferred}
@@ -97,9 +97,9 @@ func (s Snapshot) causeOfRefusal(now time.Time) Verdict {
 	return Verdict{Reason: ReasonLoginRefused, Confidence: Confirmed}
 }
 
-// BlamesPassword reports whether the directory's report v shows failed logins and no other problem with the account, which
+// SuggestsWrongPassword reports whether the directory's report v shows failed logins and no other problem with the account, which
 // suggests a wrong password.
-func BlamesPassword(v oracle.UserStatus) bool {
+func SuggestsWrongPassword(v oracle.UserStatus) bool {
 	counted := v.FailedLoginCount != nil && *v.FailedLoginCount > 0
 	return counted && v.Found == oracle.Yes && knownHealthy(v)
 }
@@ -131,14 +131,14 @@ func unverifiedRotation(s Snapshot, record Record, now time.Time) (Verdict, bool
 	case r.Pair: // Only the standby is rotated, so applications still read a valid password.
 		_, unreachable := podUnreachable(s, record, now)
 		return v, r.Phase == PhaseUnverified && !unreachable
-	case r.Propagating(): // The pod gets time to accept the new password. If that takes too long, engineWarnings reports it.
+	case r.Propagating(): // The pod gets time to accept the new password. If that takes too long, warningsDespitePause reports it.
 		return Verdict{}, false
 	case r.Phase == PhaseSent && r.SettleBackoff.Failures > 0:
 		return Verdict{Reason: ReasonUnsettled, Confidence: Inferred}, true
 	}
 
 	// The verdict is critical if applications probably cannot log in.
-	replacedOrRefused := !r.NewPasswordServed || r.Refusals > 0
+	replacedOrRefused := !r.NewPasswordServed || r.NewPasswordRefusals > 0
 	readersStopped := s.Ledger.AtMaxWithReaderFailures()
 	podSilent := r.SettleBackoff.Failures >= s.Policy.FailureThreshold
 	v.RaisedToCritical = replacedOrRefused || readersStopped || podSilent
@@ -154,10 +154,10 @@ func podUnreachable(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 		unreachable.Reason = ReasonLoginUnanswered
 	case !s.HostAllowed:
 		unreachable.Reason = ReasonHostNotAllowed
-	case r.Cause == ReasonHostNotAllowed: // the host is allowed again, so wait for the next check
+	case r.FailureReason == ReasonHostNotAllowed: // the host is allowed again, so wait for the next check
 		return Verdict{}, false
 	case r.unreachable(s.Policy):
-		unreachable.Reason = r.Cause
+		unreachable.Reason = r.FailureReason
 	default:
 		return Verdict{}, false
 	}
@@ -171,17 +171,17 @@ func tokenUnreachable(s Snapshot, r Record, _ time.Time) (Verdict, bool) {
 	switch {
 	case !s.HostAllowed:
 		return Verdict{Reason: ReasonHostNotAllowed}, true
-	case s.UnreachableDomainURL() != "" && r.Cause != ReasonHostNotAllowed:
-		return Verdict{Reason: ReasonDomainUnreachable}, r.Failures >= s.Policy.FailureThreshold
+	case s.UnreachableDomainURL() != "" && r.FailureReason != ReasonHostNotAllowed:
+		return Verdict{Reason: ReasonDomainUnreachable}, r.InconclusiveCheckCount >= s.Policy.FailureThreshold
 	}
-	return Verdict{Reason: r.Cause}, r.unreachable(s.Policy)
+	return Verdict{Reason: r.FailureReason}, r.unreachable(s.Policy)
 }
 
 // unreachable reports whether failure_threshold checks in a row got no usable answer, or the last check failed for a cause
 // that a retry does not fix.
 func (r Record) unreachable(p Policy) bool {
-	permanent := r.Cause == ReasonNoOracleAPI || r.Cause == ReasonRequestForbidden
-	return r.Failures > 0 && (permanent || r.Failures >= p.FailureThreshold)
+	permanent := r.FailureReason == ReasonNoOracleAPI || r.FailureReason == ReasonRequestForbidden
+	return r.InconclusiveCheckCount > 0 && (permanent || r.InconclusiveCheckCount >= p.FailureThreshold)
 }
 
 // moduleForbidden returns a verdict if the login works, but a selected module is forbidden.
@@ -210,23 +210,23 @@ func (r Record) moduleResultVerdict(result oracle.ModuleResult, reason Reason) (
 // nearExpiry returns a verdict if a verified password expires soon by its age, or is past its expiry and still works.
 func nearExpiry(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	expiry := s.Expiry()
-	if !r.verified() || expiry.IsZero() || now.Before(s.WarnFrom()) {
+	if !r.loggedInAndProbed() || expiry.IsZero() || now.Before(s.ExpiryWarnFrom()) {
 		return Verdict{}, false
 	}
 	if now.Before(expiry) {
 		return Verdict{Reason: ReasonExpiring, Confidence: Inferred}, true
 	}
-	if s.outlivesMaxAge() {
+	if s.maxAgeUnenforced() {
 		return Verdict{Reason: ReasonPastMaxAge, Confidence: Inferred}, true
 	}
 
 	return Verdict{Reason: ReasonPastExpiry, Confidence: Inferred}, true
 }
 
-// expiredUnchecked returns a critical verdict for a password that no login has verified, and that has expired by its age.
-func expiredUnchecked(s Snapshot, r Record, now time.Time) (Verdict, bool) {
+// expiredNeverVerified returns a critical verdict for a password that no login has verified, and that has expired by its age.
+func expiredNeverVerified(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	v := Verdict{Reason: ReasonNeverChecked, Confidence: NoConfidence, RaisedToCritical: true}
-	return v, !r.verified() && s.PasswordExpired(now)
+	return v, !r.loggedInAndProbed() && s.PasswordExpired(now)
 }
 
 // certificateExpiring returns a verdict if tokens work, but the signer's certificate expires soon.
@@ -239,7 +239,7 @@ func certificateExpiring(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 // loginAndModulesWork returns a verdict if Oracle accepted the login and each selected module returned a collection, even an empty one. It
 // is the only rule that yields the state ok.
 func loginAndModulesWork(_ Snapshot, r Record, _ time.Time) (Verdict, bool) {
-	if !r.verified() || len(accessibleModules(r.Modules)) < len(r.Modules) {
+	if !r.loggedInAndProbed() || len(accessibleModules(r.Modules)) < len(r.Modules) {
 		return Verdict{}, false
 	}
 	verdict := Verdict{Reason: ReasonLoggedIn, Confidence: Confirmed}
@@ -267,10 +267,10 @@ func ForeignFailureCount(r Record) int {
 	return *r.ForeignFailures
 }
 
-// misconfigured reports whether the configuration has a problem that applications do not notice yet.
-func (s Snapshot) misconfigured(now time.Time) bool {
+// hasLatentConfigProblem reports whether the configuration has a problem that applications do not notice yet.
+func (s Snapshot) hasLatentConfigProblem(now time.Time) bool {
 	directoryExpires := !s.Integration.NoPassword && s.DirectoryPassword.InWarningPeriod(now)
-	standbyUnsigned := s.Token != nil && s.Token.StandbyNotServed != nil
+	standbyUnsigned := s.Token != nil && s.Token.StandbyNotServedErr != nil
 	_, excluded := s.ExcludedByDirectory()
-	return directoryExpires || standbyUnsigned || excluded || len(s.ValidationMessages) > 0
+	return directoryExpires || standbyUnsigned || excluded || len(s.RuleViolationMessages) > 0
 }

@@ -65,11 +65,11 @@ func TestStateAtDoesNotDependOnCallFrequency(t *testing.T) {
 	t.Parallel()
 	s := accounttest.Snapshot()
 	s.Integration.PausedUntil, s.Integration.PauseReason = accounttest.Start.Add(3*account.Day), "freeze"
-	s.Record.Reported = account.FirstState(s, accounttest.Start.Add(time.Hour))
+	s.Record.ReportedState = account.FirstState(s, accounttest.Start.Add(time.Hour))
 	late := accounttest.Start.Add(120 * account.Day)
 	once, _ := account.StateAt(s, late)
 	for at := accounttest.Start.Add(time.Hour); at.Before(late); at = at.Add(17 * time.Hour) {
-		s.Record.Reported, _ = account.StateAt(s, at)
+		s.Record.ReportedState, _ = account.StateAt(s, at)
 	}
 
 	often, _ := account.StateAt(s, late)

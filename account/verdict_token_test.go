@@ -18,7 +18,7 @@ func TestEndedPasswordLoginsStopRotationButNotTokenChecks(t *testing.T) {
 	accounttest.WithDirectory(&s)
 	s.Integration.Rotation.Method = account.MethodDirectory
 	s.Integration.Rotation.AnyPasswordWorked = true
-	s.Integration.BecameCurrent = accounttest.Start
+	s.Integration.CredentialStoredAt = accounttest.Start
 	s.Policy = rotatingEvery(account.Day)
 	if s.NextRotation(now).IsZero() {
 		t.Fatal("before, nothing would be rotated")
@@ -81,7 +81,7 @@ func TestRefusedTokensAreCharged(t *testing.T) {
 		if got := lockout.AllowToken(ledger, now); got.Denial != lockout.Allowed {
 			t.Fatalf("the %d. token: %s", n+1, got.Denial)
 		}
-		charge := lockout.Charge{ID: string(rune('t' + n)), OtherPassword: true, Token: true, By: lockout.ByEngine, Time: now, Deadline: now.Add(time.Minute)}
+		charge := lockout.Charge{ID: string(rune('t' + n)), OtherPassword: true, Token: true, By: lockout.ByEngine, Time: now, SendDeadline: now.Add(time.Minute)}
 		ledger = ledger.WithCharge(charge).WithTokenOutcome(charge, oracle.LoginRefused, now)
 	}
 
@@ -90,7 +90,7 @@ func TestRefusedTokensAreCharged(t *testing.T) {
 		t.Errorf("after four refusals: %q", got.Denial)
 	}
 
-	last := lockout.Charge{ID: "last", Token: true, Time: now, Deadline: now}
+	last := lockout.Charge{ID: "last", Token: true, Time: now, SendDeadline: now}
 	if kept := accounttest.ChargeIDs(ledger.WithCharge(last).WithTokenOutcome(last, oracle.LoginAccepted, now)); kept != "a" {
 		t.Errorf("after an accepted token %q is charged", kept)
 	}
@@ -99,7 +99,7 @@ func TestRefusedTokensAreCharged(t *testing.T) {
 	for range 2 {
 		two.Charges = append(two.Charges, lockout.Charge{
 			Token: true, OtherPassword: true, By: lockout.ByEngine, State: lockout.ChargeRefused, Time: accounttest.Start,
-			Deadline: accounttest.Start,
+			SendDeadline: accounttest.Start,
 		})
 	}
 
@@ -115,7 +115,7 @@ func TestAcceptedTokenUnblocksOnlyTokens(t *testing.T) {
 	four := accounttest.Spent()
 	for range 4 {
 		four.Charges = append(four.Charges, lockout.Charge{
-			By: lockout.ByOperator, State: lockout.ChargeRefused, Time: accounttest.Start, Deadline: accounttest.Start,
+			By: lockout.ByOperator, State: lockout.ChargeRefused, Time: accounttest.Start, SendDeadline: accounttest.Start,
 		})
 	}
 
@@ -138,7 +138,7 @@ func TestRecoveredSignerAdvancesTokenCheck(t *testing.T) {
 	s := accounttest.Snapshot()
 	checked := s.Record.LastCheck
 	accounttest.TokenOnly(accounttest.TokenRefused, func(t *account.TokenAccess) { t.Record.LastCheck = checked })(&s)
-	refused := lockout.Charge{Token: true, OtherPassword: true, State: lockout.ChargeRefused, Time: checked, Deadline: checked}
+	refused := lockout.Charge{Token: true, OtherPassword: true, State: lockout.ChargeRefused, Time: checked, SendDeadline: checked}
 	s.Ledger.Charges = []lockout.Charge{refused, refused, refused}
 	if due := s.NextTokenCheckAt(checked.Add(time.Minute)); !due.Equal(checked.Add(25 * time.Hour)) {
 		t.Errorf("after three refusals it is due at %v", due)
@@ -156,7 +156,7 @@ func TestRefusedTokenIsCheckedAfterClockIsSetBack(t *testing.T) {
 	ahead := s.Record.LastCheck
 	accounttest.TokenOnly(accounttest.TokenRefused, func(t *account.TokenAccess) { t.Record.LastCheck = ahead })(&s)
 	s.Record.SlotComputedAt = ahead
-	s.Ledger.Charges = []lockout.Charge{{Token: true, OtherPassword: true, State: lockout.ChargeRefused, Time: ahead, Deadline: ahead}}
+	s.Ledger.Charges = []lockout.Charge{{Token: true, OtherPassword: true, State: lockout.ChargeRefused, Time: ahead, SendDeadline: ahead}}
 	now := ahead.Add(-30 * account.Day)
 
 	if due := s.NextTokenCheckAt(now); !due.Equal(now) {

@@ -18,9 +18,9 @@ import (
 
 // Engine is the part of the engine's API that the daemon uses.
 type Engine interface {
-	// Report returns one page of a mount's statuses that changed after the revision "since", or of all statuses if "since" is empty. The
+	// ReadStatusReport returns one page of a mount's statuses that changed after the revision "since", or of all statuses if "since" is empty. The
 	// page starts after the integration named by "after".
-	Report(ctx context.Context, mount, since, after string) (estate.ReportPage, error)
+	ReadStatusReport(ctx context.Context, mount, since, after string) (estate.ReportPage, error)
 	Sweep(ctx context.Context, mount string, request engine.SweepRequest) (estate.SweepProgress, error)
 	History(ctx context.Context, mount, name string) ([]estate.Event, error)
 }

@@ -12,35 +12,35 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
-// logEntry is a log entry that describes how a mount's state changed between two polls.
-type logEntry struct {
+// mountChangeLogEntry is a log entry that describes how a mount's state changed between two polls.
+type mountChangeLogEntry struct {
 	level   hclog.Level
 	message string
 	args    []any
 }
 
 // logEntriesForChanges returns the log entries for the differences between two polls. A fault is logged once for each cause.
-func logEntriesForChanges(before, after mountState) []logEntry {
+func logEntriesForChanges(before, after mountState) []mountChangeLogEntry {
 	if after.faultKind != "" {
 		if before.faultKind == after.faultKind && sameCause(before.mount.ReadFault, after.mount.ReadFault) {
 			return nil
 		}
-		return []logEntry{{hclog.Error, "mount cannot be read", []any{"error", after.mount.ReadFault, "kind", after.faultKind}}}
+		return []mountChangeLogEntry{{hclog.Error, "mount cannot be read", []any{"error", after.mount.ReadFault, "kind", after.faultKind}}}
 	}
 
-	var entries []logEntry
+	var entries []mountChangeLogEntry
 	switch {
 	case before.mount.Revision == "":
-		entries = append(entries, logEntry{hclog.Info, "first report read", []any{
+		entries = append(entries, mountChangeLogEntry{hclog.Info, "first report read", []any{
 			"integrations", len(after.mount.Statuses), "directories", len(after.mount.Directories),
 			"states", formatCounts(after.mount.Counts), "version", after.mount.Version,
 		}})
 	case before.faultKind != "":
-		entries = append(entries, logEntry{hclog.Info, "mount can be read again", []any{"states", formatCounts(after.mount.Counts)}})
+		entries = append(entries, mountChangeLogEntry{hclog.Info, "mount can be read again", []any{"states", formatCounts(after.mount.Counts)}})
 	}
 
 	if before.mount.Revision != "" && before.mount.Version != after.mount.Version {
-		entries = append(entries, logEntry{hclog.Info, "engine version changed", []any{
+		entries = append(entries, mountChangeLogEntry{hclog.Info, "engine version changed", []any{
 			"version", after.mount.Version, "before", before.mount.Version,
 		}})
 	}
@@ -48,9 +48,9 @@ func logEntriesForChanges(before, after mountState) []logEntry {
 	switch after.sweepFaultKind {
 	case before.sweepFaultKind:
 	case "":
-		entries = append(entries, logEntry{hclog.Info, "sweeps can be started again", nil})
+		entries = append(entries, mountChangeLogEntry{hclog.Info, "sweeps can be started again", nil})
 	default:
-		entries = append(entries, logEntry{hclog.Warn, "sweep cannot be started", []any{"error", after.mount.SweepFault, "kind", after.sweepFaultKind}})
+		entries = append(entries, mountChangeLogEntry{hclog.Warn, "sweep cannot be started", []any{"error", after.mount.SweepStartFault, "kind", after.sweepFaultKind}})
 	}
 	return entries
 }

@@ -129,14 +129,14 @@ func TestReportIsReadWhenSweepIsDenied(t *testing.T) {
 		m.sweep = &engine.Fault{Kind: engine.Denied, Text: "Vault denies sweep: install the policy."}
 
 		s := run(t, map[string]*mount{"m": m})
-		if got := s.mount(t, "m"); !got.Up || got.SweepFault != "Vault denies sweep: install the policy." || len(got.Statuses) != 1 {
+		if got := s.mount(t, "m"); !got.Up || got.SweepStartFault != "Vault denies sweep: install the policy." || len(got.Statuses) != 1 {
 			t.Errorf("got %+v", got)
 		}
 
 		s.advance(minuteAndPhase)
 		s.vault.change(func() { m.sweep = nil })
 		s.advance(time.Minute)
-		if got := s.mount(t, "m").SweepFault; got != "" {
+		if got := s.mount(t, "m").SweepStartFault; got != "" {
 			t.Errorf("it may be started again, and %q is shown", got)
 		}
 

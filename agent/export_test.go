@@ -59,7 +59,7 @@ func (k mountState) Mount() estate.Mount { return k.mount }
 
 // Read reads a report page by page, as a poll does.
 func Read(since string, page func(since, after string) (estate.ReportPage, error)) ([]estate.ReportPage, error) {
-	r := pager{since: since}
+	r := reportPageCollector{sinceRevision: since}
 	for done := false; !done; {
 		came, err := page(r.next())
 		if err != nil {

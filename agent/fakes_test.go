@@ -98,7 +98,7 @@ func (m *mount) page(since, after string, size int) estate.ReportPage {
 	}
 
 	page := estate.ReportPage{
-		Revision: fmt.Sprintf("%s-%d", m.process, m.count), Full: !partial, Version: m.version, Generated: time.Now(),
+		Revision: fmt.Sprintf("%s-%d", m.process, m.count), Full: !partial, EngineVersion: m.version, Generated: time.Now(),
 		Counts: map[account.State]int{account.StateOK: len(m.names)},
 		Sweep:  m.backlog,
 	}
@@ -193,7 +193,7 @@ func (v *fakeVault) request(ctx context.Context, path string, answer func(*mount
 	return answer(m)
 }
 
-func (v *fakeVault) Report(ctx context.Context, path, since, after string) (page estate.ReportPage, err error) {
+func (v *fakeVault) ReadStatusReport(ctx context.Context, path, since, after string) (page estate.ReportPage, err error) {
 	err = v.request(ctx, path, func(m *mount) error {
 		m.requests = append(m.requests, since+" "+after)
 		if after == "" {

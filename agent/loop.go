@@ -75,7 +75,7 @@ func (a *Agent) claimIdleMounts(g *configGeneration, now time.Time) []pollTarget
 	for i, m := range a.mounts {
 		if !m.isPolling {
 			a.mounts[i].isPolling = true
-			targets = append(targets, pollTarget{mount: m.mount.Path, revision: m.mount.Revision})
+			targets = append(targets, pollTarget{mount: m.mount.Path, lastReportRevision: m.mount.Revision})
 		}
 	}
 	return targets
@@ -83,6 +83,6 @@ func (a *Agent) claimIdleMounts(g *configGeneration, now time.Time) []pollTarget
 
 // pollTarget is a mount to poll.
 type pollTarget struct {
-	mount    string
-	revision string // revision of the last complete report, or empty
+	mount              string
+	lastReportRevision string // revision of the last complete report, or empty
 }

@@ -38,9 +38,9 @@ func (m mountState) after(result pollResult) mountState {
 	m.mount = m.mount.WithReport(result.pages...)
 	m.mount.ReadAt = result.at
 
-	// A poll without due work clears SweepFault, because the next sweep may be days away and the old error would be shown until then. It
+	// A poll without due work clears SweepStartFault, because the next sweep may be days away and the old error would be shown until then. It
 	// keeps sweepFaultKind, so that the log announces a recovery only after a sweep has really started.
-	m.mount.SweepFault = faultText(result.sweepErr)
+	m.mount.SweepStartFault = faultText(result.sweepErr)
 	if !result.noWorkDue {
 		m.sweepFaultKind = kindOf(result.sweepErr)
 	}

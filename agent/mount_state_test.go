@@ -18,8 +18,8 @@ func TestPollLogsOnlyChanges(t *testing.T) {
 	t.Parallel()
 	never := estate.Mount{Path: "m", ReadFault: "the mount has not been read yet"}
 	read := estate.Mount{Path: "m", Revision: "p-1", Version: "v1", Up: true}
-	page := []estate.ReportPage{{Revision: "p-2", Version: "v1"}}
-	newer := []estate.ReportPage{{Revision: "q-2", Full: true, Version: "v2"}}
+	page := []estate.ReportPage{{Revision: "p-2", EngineVersion: "v1"}}
+	newer := []estate.ReportPage{{Revision: "q-2", Full: true, EngineVersion: "v2"}}
 	denied := &engine.Fault{Kind: engine.Denied, Text: "Vault denies it."}
 
 	unreachable := func(text string) error { return &engine.Fault{Kind: engine.Unreachable, Text: text} }
@@ -57,7 +57,7 @@ func TestPollLogsOnlyChanges(t *testing.T) {
 			if diff := cmp.Diff(row.lines, lines); diff != "" {
 				t.Errorf("lines (-want +got):\n%s", diff)
 			}
-			if _, again := agent.ApplyPoll(after, []estate.ReportPage{{Revision: "q-2", Version: after.Mount().Version}},
+			if _, again := agent.ApplyPoll(after, []estate.ReportPage{{Revision: "q-2", EngineVersion: after.Mount().Version}},
 				nil, row.sweep, noon); row.fault == nil && len(again) > 0 {
 				t.Errorf("the same once more is said again: %q", again)
 			}

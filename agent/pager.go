@@ -7,34 +7,34 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// pager collects the pages of a report. It is immutable, so adding a page returns an updated copy.
-type pager struct {
-	since string // request only the changes after this revision; empty for a full report
-	pages []estate.ReportPage
+// reportPageCollector collects the pages of a report. It is immutable, so adding a page returns an updated copy.
+type reportPageCollector struct {
+	sinceRevision string // request only the changes after this revision; empty for a full report
+	pages         []estate.ReportPage
 }
 
 // next returns the request parameters for the next page.
-func (p pager) next() (since, after string) {
+func (p reportPageCollector) next() (since, after string) {
 	if len(p.pages) > 0 {
 		after = lastName(p.pages[len(p.pages)-1])
 	}
-	return p.since, after
+	return p.sinceRevision, after
 }
 
 // withPage returns a copy of p with the page added, and reports whether the report is complete.
 //
 // If the engine no longer knows the revision p.since, it answers with a full report. If that happens after the first page, the pages
 // so far are discarded and the report is read again from the start.
-func (p pager) withPage(page estate.ReportPage) (next pager, done bool, err error) {
-	if p.since != "" && page.Full {
-		p.since = ""
+func (p reportPageCollector) withPage(page estate.ReportPage) (next reportPageCollector, done bool, err error) {
+	if p.sinceRevision != "" && page.Full {
+		p.sinceRevision = ""
 		if len(p.pages) > 0 {
 			p.pages = nil
 			return p, false, nil
 		}
 	}
 
-	page.Full = p.since == "" // a report without a base revision is always full
+	page.Full = p.sinceRevision == "" // a report without a base revision is always full
 	_, after := p.next()
 	p.pages = append(p.pages[:len(p.pages):len(p.pages)], page)
 	if engine.IsLast(page) {

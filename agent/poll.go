@@ -48,10 +48,10 @@ func (a *Agent) poll(ctx context.Context, g *configGeneration, slots chan struct
 	a.storeAndLogPoll(g, t.mount, result)
 }
 
-// readAndSweepWithRetry calls readReportAndSweep, and retries a denied poll while the session may still be logging in to Vault.
+// readAndSweepWithRetry calls readReportAndSweepIfDue, and retries a denied poll while the session may still be logging in to Vault.
 func readAndSweepWithRetry(ctx context.Context, conn *vaultSession, t pollTarget) pollResult {
 	for pause := minRetryDelay; ; pause = min(2*pause, maxRetryDelay) {
-		result := readReportAndSweep(ctx, conn.Engine, t)
+		result := readReportAndSweepIfDue(ctx, conn.Engine, t)
 		result.at = clock.Monotonic()
 		if !mayBeDeniedBeforeLogin(result, conn.startedAt) {
 			return result
@@ -69,9 +69,9 @@ func mayBeDeniedBeforeLogin(result pollResult, sessionStartedAt time.Time) bool 
 	return kindOf(result.reportErr) == engine.Denied && result.at.Sub(sessionStartedAt) < loginGrace
 }
 
-// readReportAndSweep reads the complete report, and starts a sweep if the report shows due work. A needless sweep would list every paused
+// readReportAndSweepIfDue reads the complete report, and starts a sweep if the report shows due work. A needless sweep would list every paused
 // or held integration in Vault's audit log.
-func readReportAndSweep(ctx context.Context, conn Engine, t pollTarget) pollResult {
+func readReportAndSweepIfDue(ctx context.Context, conn Engine, t pollTarget) pollResult {
 	pages, err := readReport(ctx, conn, t)
 	if err != nil {
 		return pollResult{reportErr: err}
@@ -95,12 +95,12 @@ func readReportAndSweep(ctx context.Context, conn Engine, t pollTarget) pollResu
 }
 
 func readReport(ctx context.Context, conn Engine, t pollTarget) ([]estate.ReportPage, error) {
-	report := pager{since: t.revision}
+	report := reportPageCollector{sinceRevision: t.lastReportRevision}
 	for done := false; !done; {
 		var page estate.ReportPage
 		err := withTimeout(ctx, func(ctx context.Context) (err error) {
 			since, after := report.next()
-			page, err = conn.Report(ctx, t.mount, since, after)
+			page, err = conn.ReadStatusReport(ctx, t.mount, since, after)
 			return err
 		})
 		if err != nil {
@@ -128,7 +128,7 @@ func (a *Agent) storeAndLogPoll(g *configGeneration, mount string, result pollRe
 }
 
 // storePollResult stores the result of a poll and returns the changes to log. It does nothing if a reload has replaced the configuration g.
-func (a *Agent) storePollResult(g *configGeneration, mount string, result pollResult) []logEntry {
+func (a *Agent) storePollResult(g *configGeneration, mount string, result pollResult) []mountChangeLogEntry {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 

@@ -57,7 +57,7 @@ func TestIdlePollDoesNotLogThatSweepsWorkAgain(t *testing.T) {
 		for _, due := range []int{1, 0, 1, 0} {
 			s.vault.change(func() { m.backlog.Due = due })
 			s.advance(2 * time.Minute)
-			shown = append(shown, s.mount(t, "m").SweepFault)
+			shown = append(shown, s.mount(t, "m").SweepStartFault)
 		}
 
 		if diff := cmp.Diff([]string{"warn: sweep cannot be started"}, s.log.take(t)); diff != "" {

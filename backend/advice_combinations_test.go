@@ -108,7 +108,7 @@ func (a advised) has(names ...string) bool {
 
 // all returns the message, the action and the warnings.
 func (a advised) all() string {
-	return strings.Join(slices.Concat([]string{a.Message, a.Action}, a.Warnings), "\n")
+	return strings.Join(slices.Concat([]string{a.Message, a.RepairCommand}, a.Warnings), "\n")
 }
 
 // statesOf returns each combination of problems that a kind can have. Those with a rejected password come without a password_end_date,
@@ -162,7 +162,7 @@ func combinations(chosen, further []problem) iter.Seq[[]problem] {
 func advise(kind string, problems []problem, s account.Snapshot) advised {
 	s = s.WithMount("erp")
 	a := advised{Snapshot: s, ExplainedVerdict: wording.Explain(s, judged), kind: kind, problems: problems}
-	if blocked := wording.RotationBlockedWarning(s, judged); blocked != "" {
+	if blocked := wording.RefusalBlocksRotationWarning(s, judged); blocked != "" {
 		a.Warnings = append(a.Warnings, blocked)
 	}
 	return a
@@ -193,7 +193,7 @@ func adviceKinds() kinds {
 		s.Integration.DirectoryKind = oracle.FusionDirectory
 	}
 	copies := func(s *account.Snapshot) { s.Integration.NoAutoRotate = true }
-	onlyTokensRead := withReads(account.Usage{TokenReadAt: judged, Since: judged.Add(-account.UsageWindow)})
+	onlyTokensRead := withReads(account.Usage{TokenReadAt: judged, RecordedSince: judged.Add(-account.UsageWindow)})
 	pair := accounttest.BesideStandby(withDomain, withSchedule)
 
 	all := kindsOfIntegration()
@@ -246,14 +246,14 @@ func refusalProblems() []problem {
 			then := *s
 			then.Token = new(*s.Token)
 			then.Token.Signer.Health = account.SignerHealth{State: account.SignerRefused, Refusal: oracle.ClientRefused}
-			then.Token.Record.Cause = account.ReasonTokenDenied
+			then.Token.Record.FailureReason = account.ReasonTokenDenied
 			check := account.Verification{Findings: oracle.SurveyResult{Login: oracle.LoginRefused}}
 			s.Record.TokenAlsoRefused = account.RecordAfterCheck(then, check, false, accounttest.Start).TokenAlsoRefused
 		}},
 		{"new password refused", "rotation", hasBoth, func(s *account.Snapshot) {
 			rotationIn(account.PhaseUnverified, 0)(s)
-			s.Integration.Rotation.Refusals = 1
-			s.Integration.Rotation.RefusedAt = judged
+			s.Integration.Rotation.NewPasswordRefusals = 1
+			s.Integration.Rotation.NewPasswordRefusedAt = judged
 			rotated := s
 			if s.Standby != nil {
 				rotated = s.Standby

@@ -34,7 +34,7 @@ var adviceRules = map[string]func(advised) bool{
 	},
 	"a critical status has an action": func(a advised) bool {
 		needsValue := a.Reason == account.ReasonNotSigned // only a person knows what the signer should allow
-		return a.Severity != account.SeverityCritical || a.Action != "" || needsValue
+		return a.Severity != account.SeverityCritical || a.RepairCommand != "" || needsValue
 	},
 
 	"an unlock or a new password begins with stopping the applications": func(a advised) bool {
@@ -66,13 +66,13 @@ var adviceRules = map[string]func(advised) bool{
 	},
 	"only a refusal by the domain or its age asks for a client secret": func(a advised) bool {
 		asks := a.Reason == account.ReasonTokenDenied || a.Reason == account.ReasonClientSecretOld
-		return strings.Contains(a.Action, "client_secret=-") == (hasSecret(a.Snapshot) && asks)
+		return strings.Contains(a.RepairCommand, "client_secret=-") == (hasSecret(a.Snapshot) && asks)
 	},
 	"the advice to regenerate a secret says that this stops every copy": func(a advised) bool {
 		return a.Reason != account.ReasonClientSecretOld || strings.Contains(a.Message, "every copy")
 	},
 	"a refused grant can always be tested by its action": func(a advised) bool {
-		return !hasSecret(a.Snapshot) || a.Reason != account.ReasonTokenRefused || strings.HasSuffix(a.Action, " action=release")
+		return !hasSecret(a.Snapshot) || a.Reason != account.ReasonTokenRefused || strings.HasSuffix(a.RepairCommand, " action=release")
 	},
 	"change-password is advised only where it works, and named only where it is the action": func(a advised) bool {
 		r := a.Integration.Rotation
@@ -86,7 +86,7 @@ var adviceRules = map[string]func(advised) bool{
 		return !a.Integration.Disabled || a.Integration.NoPassword || storesFirst.in(a.Message)
 	},
 	"a rejected password is not just enabled": func(a advised) bool {
-		return !a.Refusal().Refused || !strings.Contains(a.Action, "integrations/gl disabled=false")
+		return !a.Refusal().Refused || !strings.Contains(a.RepairCommand, "integrations/gl disabled=false")
 	},
 
 	"no release sends a password that Oracle will reject": func(a advised) bool {
@@ -96,7 +96,7 @@ var adviceRules = map[string]func(advised) bool{
 		return !a.sendsPassword() || a.ChecksBarred() || (!lags && !ended && !a.Ledger.ShowsLockedOrInactive())
 	},
 	"no release locks the account without a warning": func(a advised) bool {
-		warns := strings.Contains(a.Message, "lock the account") || strings.Contains(a.Action, "count_reset=true")
+		warns := strings.Contains(a.Message, "lock the account") || strings.Contains(a.RepairCommand, "count_reset=true")
 		return !a.sendsPassword() || !a.Ledger.AtMaxWithReaderFailures() || warns
 	},
 	"no advice asks for a test of the password, which may be the fifth login": func(a advised) bool {
@@ -106,12 +106,12 @@ var adviceRules = map[string]func(advised) bool{
 		managedPair := a.Standby != nil && !a.Integration.NoAutoRotate &&
 			a.Integration.Rotation.AnyPasswordWorked && a.Integration.Rotation.Phase == account.PhaseIdle
 		unexplained := a.Reason == account.ReasonLoginRefused || a.Reason == account.ReasonLoginUnanswered
-		return !managedPair || !unexplained || !strings.Contains(a.Action, "password=-")
+		return !managedPair || !unexplained || !strings.Contains(a.RepairCommand, "password=-")
 	},
 	"no release is advised that the last attempt forbids": func(a advised) bool {
 		failures := len(a.Ledger.Charges) + a.Ledger.ReaderFailures
 		lastAttempt := a.has("refused after a proxy's failure", "refused after a busy proxy") && !a.ChecksBarred() && failures >= 4
-		return !a.sendsPassword() || !lastAttempt || strings.Contains(a.Action, "count_reset=true")
+		return !a.sendsPassword() || !lastAttempt || strings.Contains(a.RepairCommand, "count_reset=true")
 	},
 	"a rejected release without a retry leads to change-password, and names the rotation": func(a advised) bool {
 		if a.kind != "fusion schedule" || len(a.problems) > 1 || !a.has("refused after a release", "refused four times", "refused after a proxy's failure") {
@@ -129,7 +129,7 @@ var adviceRules = map[string]func(advised) bool{
 	},
 	"no check is advised that cannot test the token": func(a advised) bool {
 		blocked := lockout.AllowToken(a.Ledger, judged).Denial == lockout.DenyRefusedInARow
-		return !blocked || a.Reason != account.ReasonNeverChecked || !strings.Contains(a.Action, "/check/")
+		return !blocked || a.Reason != account.ReasonNeverChecked || !strings.Contains(a.RepairCommand, "/check/")
 	},
 
 	"near the deadline, a rejection names the end of password logins": func(a advised) bool {
@@ -148,13 +148,13 @@ var adviceRules = map[string]func(advised) bool{
 		return !ended || a.Integration.Rotation.MayHaveChangedPassword() || !offersRotation.in(a.all())
 	},
 	"before the deadline, no action changes": func(a advised) bool {
-		return !a.PasswordLoginsEndAt.Equal(deadlineAhead) || a.Action == wording.Explain(withDeadline(a.Snapshot, time.Time{}), judged).Action
+		return !a.PasswordLoginsEndAt.Equal(deadlineAhead) || a.RepairCommand == wording.Explain(withDeadline(a.Snapshot, time.Time{}), judged).RepairCommand
 	},
 	"before the deadline, an expiry by age does not name the end of password logins": func(a advised) bool {
 		return a.pastDeadline() || a.Token != nil || !a.has("past its expiry") || !strings.Contains(a.all(), "password logins")
 	},
 	"an unexplained rejection does not wait for the repair of the directory": func(a advised) bool {
-		return a.Reason != account.ReasonLoginRefused || !strings.Contains(a.Action, "/directories/") || a.Integration.Rotation.MayHaveChangedPassword()
+		return a.Reason != account.ReasonLoginRefused || !strings.Contains(a.RepairCommand, "/directories/") || a.Integration.Rotation.MayHaveChangedPassword()
 	},
 	"the release of a rejected rotation waits after an unlock, if no retry follows it": func(a advised) bool {
 		waitsForPerson := a.Reason == account.ReasonUnverified && strings.Contains(a.Message, "does not log in by itself")
@@ -229,9 +229,9 @@ var (
 	}
 )
 
-func (a advised) guided() bool  { return strings.Contains(a.Action, " change-password ") }
-func (a advised) rotates() bool { return strings.Contains(a.Action, "/rotate/") }
-func (a advised) retires() bool { return strings.Contains(a.Action, "/retire/") }
+func (a advised) guided() bool  { return strings.Contains(a.RepairCommand, " change-password ") }
+func (a advised) rotates() bool { return strings.Contains(a.RepairCommand, "/rotate/") }
+func (a advised) retires() bool { return strings.Contains(a.RepairCommand, "/retire/") }
 
 func (a advised) scheduled() bool {
 	return a.Policy.RotationScheduleKey() != "" && !a.Integration.NoAutoRotate
@@ -239,7 +239,7 @@ func (a advised) scheduled() bool {
 
 // sendsPassword reports whether the action logs in with the stored password of the current account.
 func (a advised) sendsPassword() bool {
-	return strings.Contains(a.Action, "reconcile/gl action=release") && !a.Integration.NoPassword
+	return strings.Contains(a.RepairCommand, "reconcile/gl action=release") && !a.Integration.NoPassword
 }
 
 func (a advised) unused() bool { return strings.HasPrefix(a.kind, "moved") }
@@ -249,7 +249,7 @@ func (a advised) mayRetire() bool {
 	token := wording.ExplainToken(a.Snapshot, judged)
 	tokensWork := a.TokenAccessedModule() && token.Severity != account.SeverityCritical && lockout.AllowToken(a.Ledger, judged).Denial == lockout.Allowed
 	single := a.Standby == nil && !a.scheduled() && !a.Integration.Rotation.MayHaveChangedPassword()
-	return a.unused() && single && tokensWork && !a.Usage.Since.IsZero()
+	return a.unused() && single && tokensWork && !a.Usage.RecordedSince.IsZero()
 }
 
 func (a advised) pastDeadline() bool { return a.PasswordLoginsEndAt.Equal(deadlinePassed) }

@@ -63,7 +63,7 @@ type Options struct {
 
 // Version identifies a build of the plugin.
 type Version struct {
-	Name, Version, Commit, BuildTime, SDKVersion string
+	PluginName, Version, Commit, BuildTime, SDKVersion string
 }
 
 // backend handles Vault's requests for one mount.
@@ -78,7 +78,7 @@ type backend struct {
 	sweeper *sweep.Sweeper
 	store   *store.Store
 	cache   *store.Cache
-	readers store.DailyReaders
+	readers store.ReaderNameCache
 	version Version
 	onError func(context.Context, error)
 }

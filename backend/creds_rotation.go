@@ -31,5 +31,5 @@ func ttlAndPeriodSchema() map[string]*framework.FieldSchema {
 // constant between rotations, even while automated rotation is disabled.
 func rotationPeriod(p account.Policy, last time.Time) int64 {
 	p.DisableAutomatedRotation = false
-	return cmp.Or(seconds(p.RotationGap(last)), seconds(p.PasswordMaxAge), seconds(account.MaxPeriod))
+	return cmp.Or(seconds(p.RotationIntervalAt(last)), seconds(p.PasswordMaxAge), seconds(account.MaxPeriod))
 }

@@ -31,13 +31,13 @@ func (b *backend) directoryWrite(ctx context.Context, req request) (*logical.Res
 
 // directoryUnservedWarnings returns warnings about integrations that use the named directory although, after a write, its allowed_* fields
 // exclude them or its new address keeps it from setting their passwords.
-func directoryUnservedWarnings(cache *store.Cache, name string, result rotation.DirectoryResult) (warnings []string) {
+func directoryUnservedWarnings(cache *store.Cache, name string, result rotation.DirectoryWriteResult) (warnings []string) {
 	if barred := cache.EntriesDeniedByDirectory(name); len(barred) > 0 {
 		warnings = append(warnings, "this directory no longer serves "+usererror.SomeOf(barred)+", which use it, "+
 			"because it does not allow their users or hosts, or their names")
 	}
 
-	if integrations, addresses := cache.IntegrationsOnForeignPods(name); result.OtherDomain && len(integrations) > 0 {
+	if integrations, addresses := cache.IntegrationsOnForeignPods(name); result.DomainHostChanged && len(integrations) > 0 {
 		listed := shell.Quote(strings.Join(slices.Concat(result.Entry.AllowedServerHosts, addresses), ","))
 		warnings = append(warnings, "the directory has another address, so it sets passwords only for pods that are listed exactly, and not for "+
 			usererror.SomeOf(integrations)+": only if their users at "+usererror.SomeOf(addresses)+" log in through the new domain, run `"+

@@ -48,7 +48,7 @@ func (b *backend) integrationWrite(ctx context.Context, req request) (*logical.R
 // A writtenIntegration holds what the response to a successful write is built from.
 type writtenIntegration struct {
 	patch                  patch.Integration
-	result                 rotation.IntegrationResult
+	result                 rotation.IntegrationWriteResult
 	before                 account.Snapshot // zero for a new integration
 	snapshot               account.Snapshot // the integration after the write
 	verdict                account.Verdict
@@ -118,7 +118,7 @@ func (w writtenIntegration) passwordInUseWarnings() (warnings []string) {
 		warnings = append(warnings, singleAccountRotationWarning(name))
 	}
 	if w.result.Change.RemovesPassword {
-		warnings = append(warnings, readerWarnings(name, w.removedPasswordReaders)...)
+		warnings = append(warnings, passwordStillReadWarnings(name, w.removedPasswordReaders)...)
 		warnings = append(warnings, passwordStillValidWarning(name, w.result.Entry))
 	}
 	return warnings
@@ -157,13 +157,13 @@ func (w writtenIntegration) ageWarnings() []string {
 func (w writtenIntegration) refusedPasswordWarnings() (warnings []string) {
 	s := w.snapshot
 	plan := w.result.Plan
-	if w.patch.Password.Sent && !plan.Current.NeedsVerification() && s.Refusal().Refused {
+	if w.patch.Password.Sent && !plan.CurrentPasswordLogin.NeedsVerification() && s.Refusal().Refused {
 		warnings = append(warnings, "Oracle rejected this password before, so no login was sent: "+
 			"if the account was unlocked since, run `vault write MOUNT/reconcile/"+w.patch.Name+" action=release`")
 	}
 
 	standbyRefused := s.Standby != nil && s.Standby.Refusal().Refused
-	if w.patch.StandbyPassword.Sent && !plan.Standby.NeedsVerification() && standbyRefused {
+	if w.patch.StandbyPassword.Sent && !plan.StandbyPasswordLogin.NeedsVerification() && standbyRefused {
 		warnings = append(warnings, "Oracle rejected this password of the standby account before, so no login was sent: "+
 			"if the account was unlocked since, run `vault write MOUNT/reconcile/"+w.patch.Name+" account=standby action=release`")
 	}

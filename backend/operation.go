@@ -158,7 +158,7 @@ func formerUsernamesField() *framework.FieldSchema {
 	}
 }
 
-func resetsField() *framework.FieldSchema {
+func invalidationResultsSchema() *framework.FieldSchema {
 	return &framework.FieldSchema{
 		Type: framework.TypeSlice,
 		Description: "For each user of an invalidation: username, message, complete, and result, which is " +

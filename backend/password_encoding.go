@@ -11,10 +11,10 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 )
 
-// encodingWarning returns a warning if a user name or password in the request is not ASCII, or "" otherwise. RFC 7617 does not
+// nonASCIILoginWarning returns a warning if a user name or password in the request is not ASCII, or "" otherwise. RFC 7617 does not
 // specify their encoding: the engine sends UTF-8, but Oracle or an application may assume another. OAuth client secrets need no
 // warning, because they are always UTF-8 (RFC 6749, appendix B).
-func encodingWarning(f fields) string {
+func nonASCIILoginWarning(f fields) string {
 	var odd []string
 	for _, name := range []string{"username", "password", "standby_username", "standby_password"} {
 		if strings.ContainsFunc(get(f, name, ""), func(char rune) bool { return char > unicode.MaxASCII }) {
@@ -30,7 +30,7 @@ func encodingWarning(f fields) string {
 }
 
 func withEncodingWarning(answer *logical.Response, f fields) *logical.Response {
-	if warning := encodingWarning(f); answer != nil && warning != "" {
+	if warning := nonASCIILoginWarning(f); answer != nil && warning != "" {
 		answer.AddWarning(warning)
 	}
 	return answer
@@ -40,7 +40,7 @@ func withEncodingWarning(answer *logical.Response, f fields) *logical.Response {
 // password because it expected another encoding.
 func withEncodingHint(err error, f fields) error {
 	var user *usererror.Error
-	if warning := encodingWarning(f); warning != "" && errors.As(err, &user) && user.Code == usererror.LoginRefused {
+	if warning := nonASCIILoginWarning(f); warning != "" && errors.As(err, &user) && user.Code == usererror.LoginRefused {
 		hinted := *user
 		hinted.Text += "; " + warning
 		return &hinted

@@ -23,7 +23,7 @@ func accountDateWarnings(remark account.DateRemark, s account.Snapshot) []string
 	case !shown.PasswordSetAt.IsZero():
 		return nil
 	case remark == account.AgeRecalled:
-		return []string{recalledDateWarning(s)}
+		return []string{reusedPasswordAgeWarning(s)}
 	case s.Integration.Rotation.IsStandbyAccount:
 		return []string{"the age of the standby's password is counted from now, and the audit calls it unknown: " +
 			"if it is older, it can expire before a rotation replaces it, so set a new one in Fusion and store that"}
@@ -33,9 +33,9 @@ func accountDateWarnings(remark account.DateRemark, s account.Snapshot) []string
 		"run `vault patch MOUNT/" + entry + " password_set_time=YYYY-MM-DD` with the day on which it was set"}
 }
 
-// recalledDateWarning returns the warning that Vault has held a password before, so that the password keeps its earlier date. The warning
+// reusedPasswordAgeWarning returns the warning that Vault has held a password before, so that the password keeps its earlier date. The warning
 // states the expiry, because the integration may have another policy than it had then.
-func recalledDateWarning(s account.Snapshot) string {
+func reusedPasswordAgeWarning(s account.Snapshot) string {
 	i := s.Integration
 	warning := "Vault has held this password of " + i.Username + " before, so its age is counted from " + clock.Stamp(i.PasswordSet) +
 		", and it " + expiresText(s)
@@ -52,7 +52,7 @@ const firstReminder = 30 * account.Day
 // is not near, or if a directory shows the password's date.
 func samePasswordWarnings(s account.Snapshot, now time.Time) []string {
 	expiry := s.Expiry()
-	if _, byDirectory := s.PasswordSet(); byDirectory || expiry.IsZero() || now.Before(clock.Earlier(s.WarnFrom(), expiry.Add(-firstReminder))) {
+	if _, byDirectory := s.PasswordSet(); byDirectory || expiry.IsZero() || now.Before(clock.Earlier(s.ExpiryWarnFrom(), expiry.Add(-firstReminder))) {
 		return nil
 	}
 	return []string{"this is the stored password, so it keeps its expiry date: if it was set again in Fusion, " +
@@ -73,8 +73,8 @@ func singleAccountRotationWarning(names ...string) string {
 		"tokens (signer), or the agent's proxy"
 }
 
-// readerWarnings returns a warning that names the recent readers of a password, if there are any.
-func readerWarnings(name string, readers []string) []string {
+// passwordStillReadWarnings returns a warning that names the recent readers of a password, if there are any.
+func passwordStillReadWarnings(name string, readers []string) []string {
 	if len(readers) == 0 {
 		return nil
 	}

@@ -23,7 +23,7 @@ func integrationPatch(req request) patch.Integration {
 		PasswordSetTime: statedDate(f, "password_set_time"),
 		StandbyUsername: field[string](f, "standby_username"),
 		StandbyPassword: secretPatchField(f, "standby_password"),
-		Client: patch.Client{
+		Client: patch.ClientSecretFields{
 			ID:            field[string](f, "client_id"),
 			Secret:        secretPatchField(f, "client_secret"),
 			TokenURL:      field[string](f, "token_url"),
@@ -51,9 +51,9 @@ func integrationPatch(req request) patch.Integration {
 		ForgetFormerUsers:    get(f, "forget_former_users", []string{}),
 
 		// These fields are read-only. A client may write back their values, but not change them.
-		PasswordSet:       field[bool](f, "password_set"),
-		PasswordSetSource: field[string](f, "password_set_source"),
-		CredentialVersion: field[int](f, "credential_version"),
+		ExpectedHasPassword:       field[bool](f, "password_set"),
+		ExpectedPasswordSetSource: field[string](f, "password_set_source"),
+		ExpectedCredentialVersion: field[int](f, "credential_version"),
 	}
 }
 
@@ -64,8 +64,8 @@ func directoryPatch(req request) patch.Directory {
 		Options:         writeOptions(req),
 		Type:            field[string](f, "type"),
 		Endpoint:        endpointPatch(f, "url"),
-		User:            patch.DirectoryLogin{Name: field[string](f, "username"), Secret: secretPatchField(f, "password")},
-		Client:          patch.DirectoryLogin{Name: field[string](f, "client_id"), Secret: secretPatchField(f, "client_secret")},
+		User:            patch.DirectoryLoginFields{UsernameOrClientID: field[string](f, "username"), Secret: secretPatchField(f, "password")},
+		Client:          patch.DirectoryLoginFields{UsernameOrClientID: field[string](f, "client_id"), Secret: secretPatchField(f, "client_secret")},
 		PasswordSetTime: statedDate(f, "password_set_time", directoryReadOnlyFields...),
 		Allowlist:       allowlistPatch(f),
 		Policy:          field[string](f, "policy"),

@@ -89,18 +89,18 @@ func auditRow(e account.AuditEvent) map[string]any {
 		"time":       clock.Stamp(e.Time),
 		"kind":       string(e.Kind),
 		"entry_type": e.EntryType,
-		"name":       e.Name,
+		"name":       e.EntryName,
 		"actor":      e.Actor,
 	}
 	addTexts(row, map[string]string{
 		"result":     string(e.Result),
 		"reason":     string(e.Reason),
-		"account":    e.Account,
+		"account":    e.Username,
 		"server_url": e.ServerURL,
 		"alias":      e.CertificateAlias,
 	})
 	addLists(row, map[string][]string{"fields": e.Fields, "roles_added": e.RolesAdded, "roles_removed": e.RolesRemoved})
-	addEntity(row, e.Entity)
+	addEntity(row, e.ActorEntity)
 
 	// If the event describes a gap in the audit record, the gap's reason overwrites the field reason.
 	addTimes(row, map[string]time.Time{"gap_from": e.Gap.From, "gap_to": e.Gap.To})
@@ -126,9 +126,9 @@ func factsBeforeEvent(e account.AuditEvent) map[string]any {
 		"policy":            e.Before.Policy,
 		"password_max_age":  e.Before.MaxAgeSeconds,
 		"directory_limit":   e.Before.MaxAgeFromDirectory,
-		"rotation_period":   e.Before.Period,
+		"rotation_period":   e.Before.PeriodSeconds,
 		"rotation_schedule": e.Before.Cron,
-		"rotation_window":   e.Before.Window,
+		"rotation_window":   e.Before.WindowSeconds,
 	}
 	addTimes(before, map[string]time.Time{"password_set_time": e.Before.SetTime})
 	addTexts(before, map[string]string{"password_set_source": e.Before.SetSource, "server_url": e.Before.ServerURL})

@@ -82,15 +82,15 @@ func (b *backend) checkNow(ctx context.Context, req request, check rotation.Chec
 	if decision.Denial != lockout.Allowed {
 		// An empty side means that either account of a pair may have been denied, so the advice only says to read the status. A single
 		// account is always the current side, so its advice can name the command that repairs it.
-		side := check.Side
+		side := check.SideToRelease
 		if snapshot.Standby == nil {
 			side = account.SideCurrent
 		}
 		owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: req.name}
 		markNoResult(answer, "no login was sent: "+wording.DenialTextFor(owner, decision, side))
-	} else if why := wording.InconclusiveCheckText(snapshot, check.Side, began); why != "" {
+	} else if why := wording.InconclusiveCheckText(snapshot, check.SideToRelease, began); why != "" {
 		markNoResult(answer, why)
-	} else if by == lockout.ByOperator && snapshot.LastLoginRefused(check.Side) {
+	} else if by == lockout.ByOperator && snapshot.LastLoginRefused(check.SideToRelease) {
 		answer.AddWarning("Oracle rejected the login (HTTP 401), and about five failed logins lock the account: " +
 			"do not repeat this command, but follow the status's message")
 	}

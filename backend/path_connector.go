@@ -45,7 +45,7 @@ func (b *backend) connectorRead(ctx context.Context, req request) (*logical.Resp
 	server := entry.ProxyURL
 	login := entry.ProxyLogin()
 	if server == "" {
-		if entry, _, err = b.readCredential(ctx, req); err != nil {
+		if entry, _, err = b.readCredentialAndRecordUse(ctx, req); err != nil {
 			return nil, err
 		}
 		if entry.Client != nil {
@@ -61,6 +61,6 @@ func (b *backend) connectorRead(ctx context.Context, req request) (*logical.Resp
 		"oracle-financials-username":       login.Username,
 		"oracle-financials-password":       login.Password.Reveal(),
 		"oracle-financials-timeout":        seconds(entry.Timeout),
-		"oracle-financials-retry-attempts": entry.RetryAttempts,
+		"oracle-financials-retry-attempts": entry.MaxRequestRetries,
 	}}, nil
 }

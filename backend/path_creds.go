@@ -137,7 +137,7 @@ func pathCredsList(b *backend) *framework.Path {
 }
 
 func (b *backend) credsList(_ context.Context, _ request) (*logical.Response, error) {
-	return logical.ListResponse(slices.DeleteFunc(b.cache.Names(), func(name string) bool {
+	return logical.ListResponse(slices.DeleteFunc(b.cache.IntegrationNames(), func(name string) bool {
 		entry, _ := b.cache.EntryOf(name)
 		return entry.NoPassword && entry.Client == nil
 	})), nil
@@ -149,9 +149,9 @@ func (b *backend) enabledEntry(ctx context.Context, name string) (store.Integrat
 	return entry, cmp.Or(err, checkEnabled(store.IntegrationRef(name), entry.Disabled))
 }
 
-// readCredential returns an integration with its password, and records who read it. If the request has watch=true, readCredential also
+// readCredentialAndRecordUse returns an integration with its password, and records who read it. If the request has watch=true, readCredentialAndRecordUse also
 // returns the password's state, such as rotating or refused.
-func (b *backend) readCredential(ctx context.Context, req request) (entry store.IntegrationEntry, watch rotation.PasswordStatus, err error) {
+func (b *backend) readCredentialAndRecordUse(ctx context.Context, req request) (entry store.IntegrationEntry, watch rotation.PasswordUsability, err error) {
 	entry, err = b.enabledEntry(ctx, req.name)
 	if err == nil && !entry.NoPassword {
 		if err = b.recordReader(req, entry); err == nil && get(req.fields, "watch", false) {
@@ -201,7 +201,7 @@ func parseReaderReport(req request) rotation.FailedLoginReport {
 }
 
 func (b *backend) credsRead(ctx context.Context, req request) (*logical.Response, error) {
-	entry, watch, err := b.readCredential(ctx, req)
+	entry, watch, err := b.readCredentialAndRecordUse(ctx, req)
 	if err != nil {
 		return nil, err
 	}
@@ -212,10 +212,10 @@ func (b *backend) credsRead(ctx context.Context, req request) (*logical.Response
 		"username":            entry.Username,
 		"password":            entry.Password.Reveal(),
 		"timeout":             seconds(entry.Timeout),
-		"retry_attempts":      entry.RetryAttempts,
+		"retry_attempts":      entry.MaxRequestRetries,
 		"modules":             moduleCodes(entry.Modules),
 		"credential_version":  entry.CredentialVersion,
-		"last_vault_rotation": clock.Stamp(entry.BecameCurrent),
+		"last_vault_rotation": clock.Stamp(entry.CredentialStoredAt),
 	}
 
 	if entry.Client != nil {
@@ -223,13 +223,13 @@ func (b *backend) credsRead(ctx context.Context, req request) (*logical.Response
 		delete(data, "password")
 		addClient(data, entry)
 		data["client_secret"] = entry.Client.Secret.Reveal()
-		b.store.RecordSecretRead(req.name, req.EntityID)
+		b.store.RecordClientSecretRead(req.name, req.EntityID)
 	}
 
 	if watch.State != "" { // the request has watch=true
 		data["password_state"] = string(watch.State)
 		data["failed_logins"] = watch.FailedLogins
-		data["reported_logins"] = watch.ReportedLogins
+		data["reported_logins"] = watch.ReportedFailedLogins
 		if entry.Standby != nil {
 			data["standby_username"] = entry.Standby.Username
 		}
@@ -255,7 +255,7 @@ func (b *backend) addAndRecordTTL(ctx context.Context, name string, entry store.
 	}
 
 	data["ttl"] = seconds(ttl)
-	data["rotation_period"] = rotationPeriod(snapshot.Policy, entry.BecameCurrent)
+	data["rotation_period"] = rotationPeriod(snapshot.Policy, entry.CredentialStoredAt)
 	if entry.Client != nil { // the rotation schedule does not apply to a client secret
 		data["rotation_period"] = seconds(cmp.Or(snapshot.Policy.ClientSecretMaxAge, account.MaxPeriod))
 	}

@@ -160,11 +160,11 @@ func (b *backend) directoryRead(_ context.Context, req request) (*logical.Respon
 	if !found {
 		return nil, usererror.UnknownDirectory(req.name)
 	}
-	return &logical.Response{Data: b.readableDirectory(req.MountPoint, req.name, known, clock.Now())}, nil
+	return &logical.Response{Data: b.directoryResponseData(req.MountPoint, req.name, known, clock.Now())}, nil
 }
 
-// readableDirectory returns the response data for a directory, without its secret.
-func (b *backend) readableDirectory(mount, name string, cached store.CachedDirectory, now time.Time) map[string]any {
+// directoryResponseData returns the response data for a directory, without its secret.
+func (b *backend) directoryResponseData(mount, name string, cached store.CachedDirectory, now time.Time) map[string]any {
 	entry := cached.Entry
 	status := b.cache.DirectoryStatus(mount, name, cached, now)
 	userField, _ := store.DirectoryLoginFieldNames(entry.Kind) // username or client_id
@@ -172,7 +172,7 @@ func (b *backend) readableDirectory(mount, name string, cached store.CachedDirec
 	data := map[string]any{
 		"type":              string(entry.Kind),
 		"url":               entry.URL,
-		userField:           entry.User,
+		userField:           entry.UserOrClientID,
 		"allowed_usernames": entry.AllowedUsernames,
 		"timeout":           seconds(entry.Timeout),
 		"secret_set":        true,

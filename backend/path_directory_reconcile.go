@@ -39,7 +39,7 @@ func (b *backend) directoryReconcile(ctx context.Context, req request) (*logical
 	// A directory of type identity_domain logs in with a client secret instead of a password, so release is its only valid action.
 	isRelease := get(req.fields, "action", "") == actionRelease
 	if directory, _ := b.cache.Directory(req.name); isRelease && directory.Entry.Kind == oracle.IdentityDomain {
-		return b.releaseClient(ctx, req)
+		return b.releaseDirectoryClient(ctx, req)
 	}
 	directory, err := b.fusionDirectory(ctx, req.name)
 	if err != nil {
@@ -73,10 +73,10 @@ func (b *backend) directoryReconcile(ctx context.Context, req request) (*logical
 	return withWarnings(answer, patch.DateWarnings(dateRemark, "directories/"+req.name)), nil
 }
 
-// releaseClient handles action=release for a directory of type identity_domain. It logs in once with the stored OAuth client secret. The
+// releaseDirectoryClient handles action=release for a directory of type identity_domain. It logs in once with the stored OAuth client secret. The
 // login counts against operator_login_budget.
-func (b *backend) releaseClient(ctx context.Context, req request) (*logical.Response, error) {
-	if err := b.engine.ReleaseClient(ctx, req.name); err != nil {
+func (b *backend) releaseDirectoryClient(ctx context.Context, req request) (*logical.Response, error) {
+	if err := b.engine.ReleaseDirectoryClient(ctx, req.name); err != nil {
 		return nil, err
 	}
 	return b.directoryRead(ctx, req)

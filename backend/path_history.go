@@ -37,14 +37,14 @@ func (b *backend) historyRead(ctx context.Context, req request) (*logical.Respon
 	if !found {
 		return nil, usererror.UnknownIntegration(req.name)
 	}
-	history, err := b.store.History(ctx, req.name)
+	history, err := b.store.OlderHistory(ctx, req.name)
 	if err != nil {
 		return nil, err
 	}
 
 	id := cached.Entry.ID // filtering by ID omits the events of a deleted integration of the same name
 	events := []any{}
-	for _, event := range history.With(id, cached.Recent.EventsFor(id)...).Events {
+	for _, event := range history.With(id, cached.RecentEvents.EventsFor(id)...).Events {
 		row := map[string]any{
 			"seq":                event.Seq,
 			"time":               clock.Stamp(event.Time),
@@ -54,8 +54,8 @@ func (b *backend) historyRead(ctx context.Context, req request) (*logical.Respon
 			"credential_version": event.CredentialVersion,
 			"actor":              event.Actor,
 		}
-		addTexts(row, map[string]string{"from_state": string(event.From), "result": string(event.Result), "account": event.Account})
-		addEntity(row, event.Entity)
+		addTexts(row, map[string]string{"from_state": string(event.From), "result": string(event.RotationResult), "account": event.Username})
+		addEntity(row, event.ActorEntity)
 		if event.Roles != nil {
 			addLists(row, map[string][]string{"roles_added": event.Roles.Added, "roles_removed": event.Roles.Removed})
 		}

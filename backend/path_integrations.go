@@ -235,7 +235,7 @@ func pathIntegrationsList(b *backend) *framework.Path {
 }
 
 func (b *backend) integrationList(_ context.Context, _ request) (*logical.Response, error) {
-	return logical.ListResponse(b.cache.Names()), nil
+	return logical.ListResponse(b.cache.IntegrationNames()), nil
 }
 
 func (b *backend) integrationRead(_ context.Context, req request) (*logical.Response, error) {
@@ -243,16 +243,16 @@ func (b *backend) integrationRead(_ context.Context, req request) (*logical.Resp
 	if !found {
 		return nil, usererror.UnknownIntegration(req.name)
 	}
-	return &logical.Response{Data: readableIntegration(entry)}, nil
+	return &logical.Response{Data: integrationResponseData(entry)}, nil
 }
 
-// readableIntegration returns the response data for an integration, without its passwords.
-func readableIntegration(e store.IntegrationEntry) map[string]any {
+// integrationResponseData returns the response data for an integration, without its passwords.
+func integrationResponseData(e store.IntegrationEntry) map[string]any {
 	data := map[string]any{
 		"server_url":          e.ServerURL,
 		"username":            e.Username,
 		"timeout":             seconds(e.Timeout),
-		"retry_attempts":      e.RetryAttempts,
+		"retry_attempts":      e.MaxRequestRetries,
 		"modules":             moduleCodes(e.Modules),
 		"policy":              e.Policy,
 		"password_set_time":   clock.Stamp(e.PasswordSetTime),
@@ -267,7 +267,7 @@ func readableIntegration(e store.IntegrationEntry) map[string]any {
 	}
 
 	addTexts(data, map[string]string{"ca_cert": e.CACert, "signer": e.Signer, "proxy_url": e.ProxyURL})
-	addLabels(data, e)
+	addDescriptiveFields(data, e)
 	if e.Client != nil {
 		addClient(data, e)
 		data["client_secret_set_time"] = clock.Stamp(e.Client.SetTime)

@@ -33,7 +33,7 @@ func pathInvalidate(r retireHandlers) *framework.Path {
 						Required:    true,
 						Description: "False if an old password or client secret may still work. A warning names each such user.",
 					},
-					"users": resetsField(),
+					"users": invalidationResultsSchema(),
 					"throttled": {
 						Type:        framework.TypeBool,
 						Required:    true,
@@ -64,9 +64,9 @@ func (r retireHandlers) invalidate(ctx context.Context, req request) (*logical.R
 		return nil, usererror.UnknownIntegration(req.name)
 	}
 
-	options := rotation.ResetOptions{Before: get(req.fields, "before", time.Time{})}
-	if options.Before.IsZero() {
-		options.Before = clock.Now() // also reset the users that were invalidated earlier
+	options := rotation.ResetOptions{SkipIfResetSince: get(req.fields, "before", time.Time{})}
+	if options.SkipIfResetSince.IsZero() {
+		options.SkipIfResetSince = clock.Now() // also reset the users that were invalidated earlier
 	}
 
 	// A dry run returns only the plan. A real run first looks up the already invalidated users in the identity domain, so that it resets
@@ -84,7 +84,7 @@ func (r retireHandlers) invalidate(ctx context.Context, req request) (*logical.R
 
 	if snapshot, found := r.cache.Snapshot(req.name); found {
 		snapshot.Mount = shell.AnyMount
-		resets = append(resets, account.SecretInvalidationResults(snapshot, entry.FormerUsers(), options.Before)...)
+		resets = append(resets, account.SecretInvalidationResults(snapshot, entry.FormerUsers(), options.SkipIfResetSince)...)
 	}
 
 	incomplete := account.IncompleteResetMessages(resets)

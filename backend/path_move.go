@@ -93,7 +93,7 @@ func moveEntry(ctx context.Context, writer *rotation.Writer, req request, move s
 	var err error
 	if get(req.fields, "dry_run", false) {
 		row["result"] = "would_move"
-		err = writer.CheckMove(ctx, move, ref)
+		err = writer.DryRunMove(ctx, move, ref)
 	} else {
 		row["result"] = "moved"
 		err = writer.Move(ctx, move, ref, req.actor)

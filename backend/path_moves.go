@@ -114,13 +114,13 @@ func (b *backend) moveWrite(ctx context.Context, req request) (*logical.Response
 	}
 	warnings = append(warnings, certAuthorityWarnings(b.cache, move)...)
 	for _, ref := range refs {
-		if err := b.writer.CheckMove(ctx, move, ref); err != nil {
+		if err := b.writer.DryRunMove(ctx, move, ref); err != nil {
 			warnings = append(warnings, ref.Label()+" cannot be moved yet: "+err.Error())
 			break // one warning is enough: the other entries usually fail for the same reason
 		}
 	}
 
-	data, err := readableMove(ctx, b.store, move)
+	data, err := moveResponseData(ctx, b.store, move)
 	if data["target_changed"] == true {
 		warnings = append(warnings, "this name permitted another target in the last 7 days: tell the operator the new one, which the move must name")
 	}
@@ -132,11 +132,11 @@ func (b *backend) moveRead(ctx context.Context, req request) (*logical.Response,
 	if err != nil {
 		return nil, err
 	}
-	data, err := readableMove(ctx, b.store, move)
+	data, err := moveResponseData(ctx, b.store, move)
 	return &logical.Response{Data: data}, err
 }
 
-func readableMove(ctx context.Context, s *store.Store, move store.MoveApproval) (map[string]any, error) {
+func moveResponseData(ctx context.Context, s *store.Store, move store.MoveApproval) (map[string]any, error) {
 	changes, err := s.DiffFormerMoveTargets(ctx, move)
 	data := map[string]any{
 		"id":                 move.ID,

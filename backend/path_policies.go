@@ -277,7 +277,7 @@ func (b *backend) policyAfterWrite(ctx context.Context, req request, old account
 
 	if !found && !req.fields.hasValue("password_max_age") {
 		byDefault, _ := b.cache.Policy(store.DefaultPolicyName)
-		warnings = append(warnings, inheritPasswordMaxAge(&next, byDefault.PasswordMaxAge)...)
+		warnings = append(warnings, capMaxAgeByDefaultPolicy(&next, byDefault.PasswordMaxAge)...)
 	}
 	if req.fields.hasValue("rotation_schedule") {
 		warnings = append(warnings, account.RotationCronWarnings(next.RotationSchedule)...)

@@ -126,7 +126,7 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 	}
 
 	if get(req.fields, "dry_run", false) {
-		if err := b.planRelease(req.fields, snapshot, side); err != nil {
+		if err := b.dryRunRelease(req.fields, snapshot, side); err != nil {
 			return nil, err
 		}
 		return b.statusOf(req)
@@ -180,8 +180,8 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 	return withWarnings(answer, accountDateWarnings(dateRemark, after)), nil
 }
 
-// planRelease performs the dry run of action=release: it returns an error if the lockout guard would deny the login.
-func (b *backend) planRelease(f fields, snapshot account.Snapshot, side account.Side) error {
+// dryRunRelease performs the dry run of action=release: it returns an error if the lockout guard would deny the login.
+func (b *backend) dryRunRelease(f fields, snapshot account.Snapshot, side account.Side) error {
 	if get(f, "action", "") != actionRelease {
 		return usererror.BadRequest("dry_run is allowed only with action=release")
 	}
@@ -257,10 +257,10 @@ func reconcileError(result rotation.Reconciled, err error, owner account.Passwor
 			"try again when `vault read MOUNT/%s` shows that it has ended", owner.StatusPath())
 	case err != nil:
 		return err
-	case result.PasswordMissing:
+	case result.ChosenPasswordMissing:
 		return usererror.New(usererror.NoPassword, "nothing changed, because the engine has no such password: "+
 			"for the next step, run `vault read MOUNT/%s`, or set a password by hand in Oracle and send it with action=adopt", owner.StatusPath())
-	case result.Decision.Denial != lockout.Allowed && result.CanWritePassword:
+	case result.Decision.Denial != lockout.Allowed && result.CanUseWriteInstead:
 		// The login to test a new password was denied. The advice can offer a write with verify_connection=false, which needs no login.
 		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", wording.AdoptionDenialText(owner, result.Decision, o.Side))
 	case result.Decision.Denial != lockout.Allowed:
@@ -300,7 +300,7 @@ func (b *backend) release(ctx context.Context, req request, snapshot account.Sna
 		rotatingSide = account.SideStandby
 	}
 	if !snapshot.Integration.Rotation.MayHaveChangedPassword() || side != rotatingSide {
-		return b.checkNow(ctx, req, rotation.CheckRequest{Trigger: rotation.TriggerRelease, Side: side})
+		return b.checkNow(ctx, req, rotation.CheckRequest{Trigger: rotation.TriggerRelease, SideToRelease: side})
 	}
 
 	owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: req.name}

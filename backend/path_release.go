@@ -82,9 +82,9 @@ func releaseWarnings(r rotation.PodRelease) (warnings []string) {
 		warnings = append(warnings, "there is no result yet for "+ownerListText(r.Untested)+", and the release continues: "+
 			"in a minute, run `vault read MOUNT/"+r.Untested[0].StatusPath()+"`")
 	}
-	if len(r.Refused) > 0 {
-		warnings = append(warnings, "no login was accepted for "+ownerListText(r.Refused)+", and about five failed logins lock an account: "+
-			"before you repeat this command, run `vault read MOUNT/"+r.Refused[0].StatusPath()+"`")
+	if len(r.TestedButHeld) > 0 {
+		warnings = append(warnings, "no login was accepted for "+ownerListText(r.TestedButHeld)+", and about five failed logins lock an account: "+
+			"before you repeat this command, run `vault read MOUNT/"+r.TestedButHeld[0].StatusPath()+"`")
 	}
 	if len(r.ReleasedButCritical) > 0 {
 		warnings = append(warnings, "the hold is lifted for "+ownerListText(r.ReleasedButCritical)+", but a critical problem remains: "+
@@ -120,7 +120,7 @@ func deniedLoginWarnings(r rotation.PodRelease) (warnings []string) {
 		}
 
 		// count_reset applies to every held account of the pod, so advise it only if this warning lists all of those accounts.
-		namesAll := len(owners) == len(r.Denials)+len(r.Refused)+len(r.Untested)
+		namesAll := len(owners) == len(r.Denials)+len(r.TestedButHeld)+len(r.Untested)
 		why := wording.DenialTextFor(first.Owner, first.Decision, "")
 		switch {
 		case first.Decision.IncludesReaderFailures && r.AccountToResetFirst != nil:

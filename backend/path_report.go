@@ -33,7 +33,7 @@ func pathReport(b *backend) *framework.Path {
 			},
 		},
 		Operations: map[logical.Operation]framework.OperationHandler{
-			logical.ReadOperation: newOperation(b.report, activeNode, "read", "report",
+			logical.ReadOperation: newOperation(b.reportRead, activeNode, "read", "report",
 				"Read the state of the whole mount: integrations by page or by change, and counts by state.",
 				responses("The report.", map[string]*framework.FieldSchema{
 					"generated_time": {Type: framework.TypeTime, Required: true, Description: "Time of the report."},
@@ -100,9 +100,9 @@ do not count as a change.
 	}
 }
 
-// report handles a read of the path report. It returns the state of the whole mount, and one page of the statuses of its integrations. If
+// reportRead handles a read of the path report. It returns the state of the whole mount, and one page of the statuses of its integrations. If
 // the request has since, the page has only the integrations that have changed after that revision.
-func (b *backend) report(_ context.Context, req request) (*logical.Response, error) {
+func (b *backend) reportRead(_ context.Context, req request) (*logical.Response, error) {
 	limit := get(req.fields, "limit", defaultReportLimit)
 	after := get(req.fields, "after", "")
 	if limit < 1 || limit > maxReportLimit {
@@ -111,7 +111,7 @@ func (b *backend) report(_ context.Context, req request) (*logical.Response, err
 
 	// Time alone can change a state, as when a password expires. Mark those changes before listing them.
 	now := clock.Now()
-	b.engine.MarkChangedForReport(now)
+	b.engine.MarkTimeDrivenChanges(now)
 	changes, err := b.cache.Changed(get(req.fields, "since", ""))
 	if err != nil {
 		return nil, err
@@ -152,9 +152,9 @@ func reportSigners(mount string, cache *store.Cache, now time.Time) []any {
 	rows := []any{}
 	for _, name := range cache.SignerNames() {
 		if signer, found := cache.Signer(name); found {
-			row := readableSigner(mount, name, signer, now)
+			row := signerResponseData(mount, name, signer, now)
 			row["name"] = name
-			addFailures(row, signer.ToAccount().UnreachableFailures())
+			addFailureTimes(row, signer.ToAccount().UnreachableFailures())
 			rows = append(rows, row)
 		}
 	}
@@ -175,17 +175,17 @@ func (b *backend) reportDirectories(mount string, now time.Time) []any {
 	rows := []any{}
 	for _, name := range b.cache.DirectoryNames() {
 		if directory, found := b.cache.Directory(name); found {
-			row := b.readableDirectory(mount, name, directory, now)
+			row := b.directoryResponseData(mount, name, directory, now)
 			row["name"] = name
-			addFailures(row, directory.Health.UnreachableFailures(directory.Entry.ToAccount(name)))
+			addFailureTimes(row, directory.Health.UnreachableFailures(directory.Entry.ToAccount(name)))
 			rows = append(rows, row)
 		}
 	}
 	return rows
 }
 
-// addFailures adds the times of the first and the last failure to the report's row for an unreachable signer or directory.
-func addFailures(row map[string]any, fault account.FailureSeries) {
+// addFailureTimes adds the times of the first and the last failure to the report's row for an unreachable signer or directory.
+func addFailureTimes(row map[string]any, fault account.FailureSeries) {
 	if !fault.First.IsZero() {
 		row["failures"] = map[string]any{"first_time": clock.Stamp(fault.First), "last_time": clock.Stamp(fault.Last)}
 	}

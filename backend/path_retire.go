@@ -55,7 +55,7 @@ func pathRetire(r retireHandlers) *framework.Path {
 						Description: "retired, would_retire, already_retired, or recently_read if the password was kept.",
 					},
 					"invalidated": {Type: framework.TypeBool, Required: true, Description: "True if a login has proved that the old passwords were replaced."},
-					"users":       resetsField(),
+					"users":       invalidationResultsSchema(),
 				})),
 		},
 		HelpSynopsis: synopsis,
@@ -93,9 +93,9 @@ func (r retireHandlers) retire(ctx context.Context, req request) (*logical.Respo
 		retired = change.Entry
 	}
 
-	options := rotation.ResetOptions{Force: force}
+	options := rotation.ResetOptions{IncludeForgottenUser: force}
 	if force {
-		options.Before = now // also reset the users that were invalidated earlier
+		options.SkipIfResetSince = now // also reset the users that were invalidated earlier
 	}
 	if invalidate && !dryRun {
 		if err := r.engine.LookUpResetUsers(ctx, req.name, options); err != nil {
@@ -117,7 +117,7 @@ func (r retireHandlers) retire(ctx context.Context, req request) (*logical.Respo
 
 	// An application that has read the password recently may still need it.
 	readers := r.cache.RecentReaders(req.name, now)
-	warnings := readerWarnings(req.name, readers)
+	warnings := passwordStillReadWarnings(req.name, readers)
 	if hasPassword && account.UsageHistoryTooShort(cached.ReadsSince, now) {
 		warnings = append(warnings, account.ShortUsageHistoryWarning)
 	}
@@ -203,7 +203,7 @@ func (r retireHandlers) checkTokensWork(name string, now time.Time) error {
 	snapshot.Mount = shell.AnyMount
 	token := wording.ExplainToken(snapshot, now)
 	return usererror.New(usererror.PasswordNeeded, "the password is kept until tokens work. %s Next, run `%s`.",
-		token.Message, cmp.Or(token.Action, snapshot.Mount.Write(nounCheck+"/"+name)))
+		token.Message, cmp.Or(token.RepairCommand, snapshot.Mount.Write(nounCheck+"/"+name)))
 }
 
 // answer returns the response of retire/, with a warning for each user that is skipped or unverified.

@@ -87,7 +87,7 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 
 	// Applications may have cached the password that this rotation replaces. Find out until when, before the rotation changes the version.
 	endedVersion := snapshot.VersionNextRotationEnds() // 0 if a pair is at its first version, whose standby was never served
-	servedUntil := b.store.ServedUntil(req.name, endedVersion)
+	servedUntil := b.store.ReadersMayCacheUntil(req.name, endedVersion)
 
 	outcome, err := b.engine.RotateNow(ctx, owner, rotation.RotateOptions{
 		By:    lockout.ByOperator,
@@ -160,7 +160,7 @@ func (b *backend) addRotationOutcome(answer *logical.Response, name string, vers
 		answer.AddWarning("a rotation is already running, so no second one was started")
 	case outcome.Failure != account.NoFailure:
 		why := wording.RotationFailureText(snapshot, outcome.Failure, clock.Now())
-		setButUntested := phase == account.PhaseUnverified && snapshot.Integration.Rotation.Refusals == 0
+		setButUntested := phase == account.PhaseUnverified && snapshot.Integration.Rotation.NewPasswordRefusals == 0
 		if setButUntested {
 			why = "Oracle reported that it set the new password, but no login could test it"
 		}

@@ -43,7 +43,7 @@ func pathSignerCertificate(b *backend) *framework.Path {
 }
 
 func (b *backend) signerCertificate(_ context.Context, req request) (*logical.Response, error) {
-	signer, err := b.signerOf(req.name)
+	signer, err := b.signerByName(req.name)
 	if err != nil {
 		return nil, err
 	}

@@ -18,11 +18,11 @@ uses that key for all tokens.
 }
 
 func (b *backend) signerCheck(ctx context.Context, req request) (*logical.Response, error) {
-	if _, err := b.signerOf(req.name); err != nil {
+	if _, err := b.signerByName(req.name); err != nil {
 		return nil, err
 	}
 
-	trial, err := b.tokens.TrySigner(ctx, req.name)
+	trial, err := b.tokens.TestAndPromoteKey(ctx, req.name)
 	if err != nil {
 		return nil, err
 	}

@@ -26,7 +26,7 @@ key stays, unless you add discard_next=true.
 }
 
 func (b *backend) signerRotate(ctx context.Context, req request) (*logical.Response, error) {
-	if _, err := b.signerOf(req.name); err != nil {
+	if _, err := b.signerByName(req.name); err != nil {
 		return nil, err
 	}
 

@@ -131,7 +131,7 @@ func (b *backend) signerWrite(ctx context.Context, req request) (*logical.Respon
 	return withWarnings(answer, append(warnings, signerUnservedWarnings(b.cache, req.name)...)), nil
 }
 
-func (b *backend) signerOf(name string) (store.SignerEntry, error) {
+func (b *backend) signerByName(name string) (store.SignerEntry, error) {
 	signer, found := b.cache.Signer(name)
 	if !found {
 		return store.SignerEntry{}, usererror.UnknownSigner(name)
@@ -140,15 +140,15 @@ func (b *backend) signerOf(name string) (store.SignerEntry, error) {
 }
 
 func (b *backend) signerRead(_ context.Context, req request) (*logical.Response, error) {
-	signer, err := b.signerOf(req.name)
+	signer, err := b.signerByName(req.name)
 	if err != nil {
 		return nil, err
 	}
-	return &logical.Response{Data: withDurationsSummary(signerSchema(), readableSigner(req.MountPoint, req.name, signer, clock.Now()))}, nil
+	return &logical.Response{Data: withDurationsSummary(signerSchema(), signerResponseData(req.MountPoint, req.name, signer, clock.Now()))}, nil
 }
 
-// readableSigner returns the response data for a signer, without its private keys.
-func readableSigner(mount, name string, entry store.SignerEntry, now time.Time) map[string]any {
+// signerResponseData returns the response data for a signer, without its private keys.
+func signerResponseData(mount, name string, entry store.SignerEntry, now time.Time) map[string]any {
 	signer := entry.ToAccount()
 	certificates := []any{}
 	for _, key := range signer.Keys {
@@ -207,12 +207,12 @@ func signerUnservedWarnings(cache *store.Cache, name string) []string {
 	for _, integration := range cache.IntegrationsUsingSigner(name) {
 		switch s, _ := cache.Snapshot(integration); {
 		case s.Token == nil: // a concurrent write removed the signer
-		case s.Token.NotServed != nil:
+		case s.Token.NotServedErr != nil:
 			excluded = append(excluded, integration)
 			if !s.Integration.NoPassword {
 				excludedWithPassword = append(excludedWithPassword, integration)
 			}
-		case s.Token.StandbyNotServed != nil:
+		case s.Token.StandbyNotServedErr != nil:
 			standbyExcluded = append(standbyExcluded, integration)
 		}
 	}

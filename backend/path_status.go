@@ -58,12 +58,12 @@ func (b *backend) statusOf(req request) (*logical.Response, error) {
 	}
 	snapshot = snapshot.WithMount(req.MountPoint)
 	entry, _ := b.cache.EntryOf(name)
-	return &logical.Response{Data: b.status(snapshot, entry, clock.Now()), Warnings: snapshot.ValidationMessages}, nil
+	return &logical.Response{Data: b.status(snapshot, entry, clock.Now()), Warnings: snapshot.RuleViolationMessages}, nil
 }
 
 func (b *backend) statusList(_ context.Context, _ request) (*logical.Response, error) {
 	now := clock.Now()
-	names := b.cache.Names()
+	names := b.cache.IntegrationNames()
 	rows := map[string]any{}
 	for _, name := range names {
 		snapshot, found := b.cache.Snapshot(name)

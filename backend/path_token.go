@@ -93,13 +93,13 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 	}
 
 	b.store.RecordTokenRead(req.name)
-	if err := checkTokensEnabled(b.cache, req.name); err != nil {
+	if err := checkEntryAndSignerEnabled(b.cache, req.name); err != nil {
 		return nil, err
 	}
 
 	token, err := b.engine.ReadToken(ctx, req.name, entry, minTTL)
 	// The integration or signer may have been disabled while ReadToken waited for the identity domain.
-	if err := cmp.Or(checkTokensEnabled(b.cache, req.name), err); err != nil {
+	if err := cmp.Or(checkEntryAndSignerEnabled(b.cache, req.name), err); err != nil {
 		return nil, err
 	}
 
@@ -124,7 +124,7 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 			"server_url":      entry.ServerURL,
 			"rest_api_url":    oracle.RESTAPIURL(entry.ServerURL),
 			"timeout":         seconds(entry.Timeout),
-			"retry_attempts":  entry.RetryAttempts,
+			"retry_attempts":  entry.MaxRequestRetries,
 			"modules":         moduleCodes(entry.Modules),
 		},
 	}, nil
@@ -142,8 +142,8 @@ func minTTLAdvice(signer string, minTTL, lifetime time.Duration) string {
 		clock.Span(lifetime), signer)
 }
 
-// checkTokensEnabled returns an error if an integration or its signer is disabled.
-func checkTokensEnabled(cache *store.Cache, name string) error {
+// checkEntryAndSignerEnabled returns an error if an integration or its signer is disabled.
+func checkEntryAndSignerEnabled(cache *store.Cache, name string) error {
 	entry, _ := cache.EntryOf(name)
 	signer, _ := cache.Signer(entry.Signer)
 	return cmp.Or(checkEnabled(store.IntegrationRef(name), entry.Disabled), checkEnabled(store.SignerRef(entry.Signer), signer.Signer.Disabled))

@@ -24,7 +24,7 @@ func unrotatedWarnings(cache *store.Cache, policy string) (warnings []string) {
 		switch i := s.Integration; {
 		case i.Rotation.Method == account.MethodNone:
 			noDirectory = append(noDirectory, name)
-		case i.Rotation.UserSharedWithDirectory || i.DirectoryForbids() != nil:
+		case i.Rotation.UserSharedWithDirectory || i.DirectoryPermissionError() != nil:
 			forbidden = append(forbidden, name)
 		case i.NoAutoRotate:
 			turnedOff = append(turnedOff, name)
@@ -77,7 +77,7 @@ func ineffectiveScheduleWarnings(cache *store.Cache, policy string, next account
 	first := ""
 	var names []string
 	for _, name := range cache.NamesWith(func(e store.IntegrationEntry) bool {
-		return e.Policy == policy && !e.NoAutoRotate && e.Method() != account.MethodNone
+		return e.Policy == policy && !e.NoAutoRotate && e.RotationMethod() != account.MethodNone
 	}) {
 		s, _ := cache.Snapshot(name)
 		s = s.WithMount(string(shell.AnyMount))

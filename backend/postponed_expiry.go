@@ -14,16 +14,16 @@ import (
 
 // This file warns if a request postpones a password's expiry as a side effect, for example by changing its policy or its directory.
 
-// A storedPasswordKey identifies a stored password across a request. The key changes if the request replaces the password or sets its date.
-type storedPasswordKey struct {
+// A storedPasswordIdentity identifies a stored password across a request. The key changes if the request replaces the password or sets its date.
+type storedPasswordIdentity struct {
 	entryID       string
 	user          account.ID // the user name only, because a request may change the pod's URL
 	setAtUnixNano int64      // the password's stored date, password_set_time
 }
 
-func storedPasswordKeyOf(s account.Snapshot) storedPasswordKey {
+func storedPasswordKeyOf(s account.Snapshot) storedPasswordIdentity {
 	i := s.Integration
-	return storedPasswordKey{entryID: i.ID, user: account.IDOf(i.Username, ""), setAtUnixNano: i.PasswordSet.UnixNano()}
+	return storedPasswordIdentity{entryID: i.ID, user: account.IDOf(i.Username, ""), setAtUnixNano: i.PasswordSet.UnixNano()}
 }
 
 // accountsWith returns a snapshot of each account of the matching integrations, and then of each named directory's own account. It yields
@@ -61,8 +61,8 @@ func accountsOfDirectory(cache *store.Cache, name string) iter.Seq[account.Snaps
 }
 
 // expiriesOf returns when the passwords of the accounts expire.
-func expiriesOf(accounts iter.Seq[account.Snapshot]) map[storedPasswordKey]time.Time {
-	expiries := map[storedPasswordKey]time.Time{}
+func expiriesOf(accounts iter.Seq[account.Snapshot]) map[storedPasswordIdentity]time.Time {
+	expiries := map[storedPasswordIdentity]time.Time{}
 	for s := range accounts {
 		expiries[storedPasswordKeyOf(s)] = s.Expiry()
 
@@ -76,7 +76,7 @@ func expiriesOf(accounts iter.Seq[account.Snapshot]) map[storedPasswordKey]time.
 
 // postponedExpiryWarnings compares the expiries before a request with the accounts after it, and returns one warning if unchanged passwords
 // expire later.
-func postponedExpiryWarnings(before map[storedPasswordKey]time.Time, after iter.Seq[account.Snapshot]) []string {
+func postponedExpiryWarnings(before map[storedPasswordIdentity]time.Time, after iter.Seq[account.Snapshot]) []string {
 	var first account.Snapshot
 	var users []string
 	for s := range after {
@@ -107,5 +107,5 @@ func expiresText(s account.Snapshot) string {
 	if s.Expiry().IsZero() {
 		return "never expires"
 	}
-	return "expires on " + s.ExpiryText()
+	return "expires on " + s.ExpiryTimeText()
 }

@@ -65,7 +65,7 @@ func withDomain(s *account.Snapshot) {
 	s.Integration.Rotation = account.RotationStatus{
 		Method: account.MethodDirectory, Phase: account.PhaseIdle, AnyPasswordWorked: true, StoredPasswordWorked: true,
 	}
-	s.Integration.BecameCurrent = accounttest.Start
+	s.Integration.CredentialStoredAt = accounttest.Start
 }
 
 func withSchedule(s *account.Snapshot) { s.Policy.RotateBeforeExpiry = 5 * account.Day }
@@ -174,8 +174,8 @@ func podProblems() []problem {
 		{"all modules forbidden", "modules", nil, modulesAnswer(oracle.NoPrivilege, oracle.NoPrivilege)},
 		{"no module left", "modules", nil, modulesAnswer(oracle.NoPrivilege, oracle.Missing)},
 		{"pod down", "pod", nil, checksFind(func(r *account.Record) {
-			r.Failures = 3
-			r.Cause = account.ReasonTimeout
+			r.InconclusiveCheckCount = 3
+			r.FailureReason = account.ReasonTimeout
 		})},
 		{"host not allowed", "pod", nil, func(s *account.Snapshot) { s.HostAllowed = false }}, // no check reaches the pod
 	}
@@ -197,14 +197,14 @@ func vaultProblems() []problem {
 		{"disabled", "switch", nil, func(s *account.Snapshot) { s.Integration.Disabled = true }},
 		{"paused", "pause", nil, accounttest.WithPause(30 * account.Day)},
 		{"storage fails", "storage", nil, func(s *account.Snapshot) { s.StorageFailing = true }},
-		{"breaks a rule", "rules", nil, func(s *account.Snapshot) { s.ValidationMessages = []string{"A rule is broken."} }},
+		{"breaks a rule", "rules", nil, func(s *account.Snapshot) { s.RuleViolationMessages = []string{"A rule is broken."} }},
 		{"rotation unresolved", "rotation", hasBoth, rotationIn(account.PhaseUnresolved, 0)},
 		{"rotation unverified", "rotation", hasBoth, rotationIn(account.PhaseUnverified, 0)},
 		{"rotation unconfirmed", "rotation", isSingle, rotationIn(account.PhaseSent, 0)},
 		{"rotation unsettled", "rotation", isSingle, rotationIn(account.PhaseSent, 1)},
 		{"rotation stopped", "rotation", hasBoth, func(s *account.Snapshot) {
 			s.Policy.RotationPeriod = 30 * account.Day
-			s.Integration.Rotation.Retry = account.Retry{Failures: account.MaxRotationRetries, Stopped: true}
+			s.Integration.Rotation.Retry = account.BackoffState{Failures: account.MaxRotationRetries, Stopped: true}
 			s.Integration.Rotation.Error = account.PolicyRefused
 		}},
 	}
@@ -216,8 +216,8 @@ func tokenProblems() []problem {
 	}
 	return []problem{
 		{"token refused", "token", hasTokens, func(s *account.Snapshot) { s.Token.Record.LastLoginResult = account.LoginRefused }},
-		{"token denied", "token", hasTokens, func(s *account.Snapshot) { s.Token.Record.Cause = account.ReasonTokenDenied }},
-		{"not signed", "permission", hasSigner, func(s *account.Snapshot) { s.Token.NotServed = errors.New("not allowed") }},
+		{"token denied", "token", hasTokens, func(s *account.Snapshot) { s.Token.Record.FailureReason = account.ReasonTokenDenied }},
+		{"not signed", "permission", hasSigner, func(s *account.Snapshot) { s.Token.NotServedErr = errors.New("not allowed") }},
 		{"signer disabled", "signer's switch", hasSigner, func(s *account.Snapshot) { s.Token.Signer.Disabled = true }},
 		{"signer refused", "signer", hasSigner, func(s *account.Snapshot) { s.Token.Signer.Health.State = account.SignerRefused }},
 		{"domain down", "signer", hasSigner, func(s *account.Snapshot) { s.Token.Signer.Health.State = account.SignerUnreachable }},
@@ -225,15 +225,15 @@ func tokenProblems() []problem {
 		{"certificate ends in two days", "certificate", hasSigner, certificateEndsIn(2 * account.Day)},
 		{"certificate expired", "certificate", hasSigner, certificateEndsIn(-time.Hour)},
 		{"client's domain down", "pod", hasSecret, func(s *account.Snapshot) { // no token reaches the pod
-			s.Token.Record.Failures = 3
+			s.Token.Record.InconclusiveCheckCount = 3
 			s.Token.Record.FailedAtDomain = true
-			if s.Token.Record.Cause == "" {
-				s.Token.Record.Cause = account.ReasonTimeout
+			if s.Token.Record.FailureReason == "" {
+				s.Token.Record.FailureReason = account.ReasonTimeout
 			}
 		}},
 		{"secret old", "secret's age", hasSecret, func(s *account.Snapshot) {
 			s.Policy.ClientSecretMaxAge = 365 * account.Day
-			s.Integration.Client.SecretSet = judged.Add(-360 * account.Day)
+			s.Integration.Client.SecretSetAt = judged.Add(-360 * account.Day)
 		}},
 	}
 }

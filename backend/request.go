@@ -248,8 +248,8 @@ func handle(do operation) framework.OperationFunc {
 		}
 		answer, err := do(ctx, r)
 		if err != nil {
-			return nil, withQuotesHint(withEncodingHint(err, r.fields), r.fields)
+			return nil, withQuotedSecretAdvice(withEncodingHint(err, r.fields), r.fields)
 		}
-		return withQuotesWarning(withEncodingWarning(answer, r.fields), r.fields), nil
+		return withQuotedSecretWarning(withEncodingWarning(answer, r.fields), r.fields), nil
 	}
 }

@@ -61,12 +61,12 @@ func seconds(d time.Duration) int64 { return int64(d / time.Second) }
 // addAdvice adds the fields message, action and warnings to data.
 func addAdvice(data map[string]any, advice wording.Advice) {
 	data["message"] = advice.Message
-	addTexts(data, map[string]string{"action": advice.Action})
+	addTexts(data, map[string]string{"action": advice.RepairCommand})
 	addLists(data, map[string][]string{"warnings": advice.Warnings})
 }
 
-// addLabels adds the descriptive fields that appear in the responses of both integrations/ and status/.
-func addLabels(data map[string]any, e store.IntegrationEntry) {
+// addDescriptiveFields adds the descriptive fields that appear in the responses of both integrations/ and status/.
+func addDescriptiveFields(data map[string]any, e store.IntegrationEntry) {
 	addTexts(data, map[string]string{"owner": e.Owner, "description": e.Description, "directory": e.Directory})
 	addLists(data, map[string][]string{"former_usernames": e.FormerUsernames()})
 }

@@ -59,7 +59,7 @@ func TestReminderRetiresNoPasswordBefore35RecordedDays(t *testing.T) {
 			m.Advance(time.Second)
 
 			status := reportedSince(m, revision)
-			action := status.ReminderFacts(time.Now()).Advice().Action
+			action := status.ReminderFacts(time.Now()).Advice().RepairCommand
 			if status.Retirement != step.want || strings.Contains(action, "/retire/") != step.retires {
 				t.Errorf("got %s and a reminder with %q, want %s and a retirement: %t", status.Retirement, action, step.want, step.retires)
 			}

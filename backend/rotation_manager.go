@@ -77,7 +77,7 @@ func (b *backend) syncRotationManager(ctx context.Context, req request) *logical
 // one policy run one at a time and reread the policy, so the latest schedule wins after concurrent writes.
 func (b *backend) syncRotationJob(ctx context.Context, mountPoint, name string) (registers bool, err error) {
 	registers = true
-	err = b.engine.WithPolicyLock(ctx, managerLockPrefix+name, name, func(p account.Policy) error {
+	err = b.engine.RunSerializedWithPolicy(ctx, managerLockPrefix+name, name, func(p account.Policy) error {
 		if job := rotationJobOf(mountPoint, name, p); job != nil {
 			_, err := b.System().RegisterRotationJob(ctx, job)
 			return err

@@ -9,17 +9,17 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-// A rotationManagerResult says how a call to Vault's rotation manager ended.
-type rotationManagerResult string
+// A rotationManagerCallResult says how a call to Vault's rotation manager ended.
+type rotationManagerCallResult string
 
 const (
-	managerOK rotationManagerResult = "done"
+	managerOK rotationManagerCallResult = "done"
 	// managerAbsent means that Vault has no manager that is compatible with this SDK.
-	managerAbsent rotationManagerResult = "absent"
+	managerAbsent rotationManagerCallResult = "absent"
 	// managerUnanswered means that no answer came within managerTimeout. The call may still have taken effect.
-	managerUnanswered rotationManagerResult = "silent"
+	managerUnanswered rotationManagerCallResult = "silent"
 	// managerFailed stands for any other error.
-	managerFailed rotationManagerResult = "refused"
+	managerFailed rotationManagerCallResult = "refused"
 )
 
 // communityEditionErrorText is part of the error with which Vault's community edition answers calls to the rotation manager (vault/sdk
@@ -28,7 +28,7 @@ const communityEditionErrorText = "not supported in Vault community edition"
 
 // classifyManagerError classifies an error from Vault's rotation manager. Only the gRPC code and the text of the error reach a plugin. A Vault
 // with an SDK older than 0.24 returns Unimplemented. The community edition returns the generic code Internal, so its text is matched.
-func classifyManagerError(err error) rotationManagerResult {
+func classifyManagerError(err error) rotationManagerCallResult {
 	switch code := status.Code(err); {
 	case err == nil:
 		return managerOK
@@ -41,7 +41,7 @@ func classifyManagerError(err error) rotationManagerResult {
 }
 
 // warning returns the warning for the operator who wrote or deleted the policy, or "" if none is needed.
-func (a rotationManagerResult) warning(registers bool, err error) string {
+func (a rotationManagerCallResult) warning(registers bool, err error) string {
 	const ownSchedule = "the engine's own schedule rotates the passwords anyway"
 	const harmless = "its calls rotate only passwords that are due, so they do no harm"
 	switch {

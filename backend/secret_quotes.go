@@ -13,26 +13,26 @@ import (
 // secret as it is, because the marks may be part of it.
 var quotedSecretRegexp = regexp.MustCompile(`^\s*["'“”„‘’].+["'“”‘’]\s*$`)
 
-// quotesHint returns the advice for a secret in quotation marks in the named field.
-func quotesHint(field string) string {
+// quotedSecretAdvice returns the advice for a secret in quotation marks in the named field.
+func quotedSecretAdvice(field string) string {
 	return field + " begins and ends with quotation marks, which the engine takes as part of it: " +
 		"if they come from a file or a shell, send it again without them"
 }
 
-// withQuotesWarning adds a warning for each secret in quotation marks if the write skipped the login that would test the secret, because of
+// withQuotedSecretWarning adds a warning for each secret in quotation marks if the write skipped the login that would test the secret, because of
 // dry_run=true or verify_connection=false.
-func withQuotesWarning(answer *logical.Response, f fields) *logical.Response {
+func withQuotedSecretWarning(answer *logical.Response, f fields) *logical.Response {
 	tested := get(f, "verify_connection", true) && !get(f, "dry_run", false)
 	for _, field := range secretFields {
 		if answer != nil && !tested && quotedSecretRegexp.MatchString(get(f, field, "")) {
-			answer.AddWarning(quotesHint(field))
+			answer.AddWarning(quotedSecretAdvice(field))
 		}
 	}
 	return answer
 }
 
-// withQuotesHint appends the advice about quotation marks to the error about a secret that Oracle has refused.
-func withQuotesHint(err error, f fields) error {
+// withQuotedSecretAdvice appends the advice about quotation marks to the error about a secret that Oracle has refused.
+func withQuotedSecretAdvice(err error, f fields) error {
 	refusal, ok := errors.AsType[*usererror.Error](err)
 	if !ok {
 		return err
@@ -42,7 +42,7 @@ func withQuotesHint(err error, f fields) error {
 		refused := refusal.Code == usererror.LoginRefused || (refusal.Code == usererror.TokenDenied && field == "client_secret")
 		if refused && quotedSecretRegexp.MatchString(get(f, field, "")) {
 			hinted := *refusal
-			hinted.Text += "; " + quotesHint(field)
+			hinted.Text += "; " + quotedSecretAdvice(field)
 			return &hinted
 		}
 	}

@@ -30,7 +30,7 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 
 	// The remaining optional fields are added only if they apply to this integration.
 	if last := cached.Roles.LastChange; last != nil && now.Sub(last.Time) < account.UsageWindow {
-		change := map[string]any{"time": clock.Stamp(last.Time), "account": last.Account}
+		change := map[string]any{"time": clock.Stamp(last.Time), "account": last.Username}
 		addLists(change, map[string][]string{"added": last.Added, "removed": last.Removed})
 		data["roles_change"] = change
 	}
@@ -70,7 +70,7 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 	}
 
 	data["audit_users"] = userFactsAnswer(store.UserFacts(entry, snapshot))
-	addLabels(data, entry)
+	addDescriptiveFields(data, entry)
 	addRotation(data, snapshot, now)
 
 	if snapshot.Standby != nil && entry.Standby != nil {
@@ -116,9 +116,9 @@ func accountStatus(snapshot account.Snapshot, verdict wording.ExplainedVerdict, 
 		"confidence":           string(verdict.Confidence),
 		"username":             snapshot.Integration.Username,
 		"password_set_source":  setSource,
-		"consecutive_failures": checkResults.Failures,
+		"consecutive_failures": checkResults.InconclusiveCheckCount,
 		"modules":              modulesAnswer(checkResults.Modules),
-		"checklist":            checklistAnswer(account.ChecklistOf(snapshot)),
+		"checklist":            checklistAnswer(account.HandoverChecklistOf(snapshot)),
 		"held":                 hold.Held,
 		"refused_logins":       hold.RefusedLogins,
 		"rules":                rulesAnswer(snapshot.ExpiryAndLockRules()),
@@ -151,7 +151,7 @@ func accountStatus(snapshot account.Snapshot, verdict wording.ExplainedVerdict, 
 		"last_check_time":      checkResults.LastCheck,
 		"last_success_time":    checkResults.LastSuccess,
 		"next_check_time":      nextCheck(snapshot, now),
-		"held_since":           hold.Since,
+		"held_since":           hold.FirstFailedLoginAt,
 		"held_until":           hold.Until,
 	})
 
@@ -186,11 +186,11 @@ func addRotation(data map[string]any, s account.Snapshot, now time.Time) {
 	if r.UserSharedWithDirectory && canSetPassword { // the integration's user is also the login of a directory
 		warnings = append(warnings, "not rotated: "+wording.RotationNotStartedText(s.Integration, account.SharedAccount))
 	}
-	if err := s.Integration.DirectoryForbids(); err != nil && !s.Integration.NoPassword {
+	if err := s.Integration.DirectoryPermissionError(); err != nil && !s.Integration.NoPassword {
 		warnings = append(warnings, "not rotated: "+err.Error())
 	}
 	for _, warning := range []string{
-		wording.ScheduleWarning(s, now), wording.RotationBlockedWarning(s, now),
+		wording.ScheduleWarning(s, now), wording.RefusalBlocksRotationWarning(s, now),
 		wording.UnreadDomainPolicyWarning(s), wording.LifetimeOverrideWarning(s, now),
 	} {
 		if warning != "" {
@@ -214,7 +214,7 @@ func modulesAnswer(findings []oracle.Finding) map[string]any {
 	return modules
 }
 
-func checklistAnswer(list account.Checklist) map[string]any {
+func checklistAnswer(list account.HandoverChecklist) map[string]any {
 	return map[string]any{
 		"account_active":     string(list.AccountActive),
 		"role_assigned":      string(list.RoleAssigned),
@@ -241,8 +241,8 @@ func usageAnswer(cache *store.Cache, name string, now time.Time) map[string]any 
 	for _, r := range cache.PasswordReaders(name) {
 		readers = append(readers, map[string]any{
 			"display_name": r.Name,
-			"entity_id":    r.Entity,
-			"time":         clock.Stamp(r.Time),
+			"entity_id":    r.EntityID,
+			"time":         clock.Stamp(r.LastReadAt),
 		})
 	}
 	if len(readers) > 0 {
@@ -254,7 +254,7 @@ func usageAnswer(cache *store.Cache, name string, now time.Time) map[string]any 
 
 // addLookupResult adds the result of the user's last directory lookup to data. Unknown values are omitted.
 func addLookupResult(data map[string]any, s account.Snapshot) {
-	if left, known := s.Ledger.AttemptsLeft(); known {
+	if left, known := s.Ledger.AttemptsBeforeLockout(); known {
 		data["attempts_left"] = left
 	}
 	if foreign := s.EffectiveRecord().ForeignFailures; foreign != nil {

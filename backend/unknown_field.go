@@ -61,7 +61,7 @@ var fieldNameRegexp = regexp.MustCompile(`^[A-Za-z_-]+$`)
 // Released agents recognize an engine that is too old for a field by this error (see engine.IsUnknownFieldError). It must begin with
 // "unknown field;" and list the accepted fields. It must not name dry_run or retry_refused if the path lacks them.
 func (b *backend) checkFieldNames(path *framework.Path, sent map[string]any) error {
-	if isMisreadBody(sent) {
+	if isJSONParsedAsForm(sent) {
 		return usererror.BadRequest("the body is JSON, but was read as a form, because there is text before its first brace: " +
 			"remove that text, save the file as UTF-8 without a byte-order mark, and send it again")
 	}
@@ -213,9 +213,9 @@ func isTypoOf(name, candidate string) bool {
 	return rest(a) == b || a == rest(b) || rest(a) == rest(b)
 }
 
-// isMisreadBody reports whether Vault parsed a JSON body as a form, which it does if text precedes the opening brace. The brace
+// isJSONParsedAsForm reports whether Vault parsed a JSON body as a form, which it does if text precedes the opening brace. The brace
 // then appears in a field name.
-func isMisreadBody(sent map[string]any) bool {
+func isJSONParsedAsForm(sent map[string]any) bool {
 	for name := range sent {
 		if strings.Contains(name, "{") {
 			return true

@@ -15,12 +15,12 @@ const acceptADF = "application/json, application/vnd.oracle.adf.resourcecollecti
 
 // An Endpoint holds the connection settings of a pod or directory.
 type Endpoint struct {
-	ServerURL     string        // as ParseServerURL returns it
-	CACert        string        // PEM, added to the system's roots; may be empty
-	AllowedHosts  []string      // patterns as ParseHostPattern returns them
-	Timeout       time.Duration // limit for one attempt, from the DNS lookup to the last byte
-	RetryAttempts int           // further attempts after a transient failure
-	PingUsesSCIM  bool          // Ping requests the pod's SCIM API instead of a module, because SCIM can fail while the modules work
+	ServerURL         string        // as ParseServerURL returns it
+	CACert            string        // PEM, added to the system's roots; may be empty
+	AllowedHosts      []string      // patterns as ParseHostPattern returns them
+	Timeout           time.Duration // limit for one attempt, from the DNS lookup to the last byte
+	MaxRequestRetries int           // further attempts after a transient failure
+	PingUsesSCIM      bool          // Ping requests the pod's SCIM API instead of a module, because SCIM can fail while the modules work
 }
 
 // Login is a user name and its password, or an OAuth client's id and secret.

@@ -11,15 +11,15 @@ import (
 // serve a token that has in fact expired.
 const assumedTokenLife = 5 * time.Minute
 
-// ErrTokenURL is the error of ParseTokenURL. It completes a sentence that begins with the field's name.
-var ErrTokenURL = errors.New("must be the identity domain's address with https://, such as https://idcs-0123.identity.oraclecloud.com, " +
+// ErrDomainURL is the error of ParseDomainURL. It completes a sentence that begins with the field's name.
+var ErrDomainURL = errors.New("must be the identity domain's address with https://, such as https://idcs-0123.identity.oraclecloud.com, " +
 	"or that address followed by " + tokenPath)
 
-// ParseTokenURL returns the canonical address of an identity domain. The text is that address, or the URL of its token endpoint.
-func ParseTokenURL(text string) (string, error) {
+// ParseDomainURL returns the canonical address of an identity domain. The text is that address, or the URL of its token endpoint.
+func ParseDomainURL(text string) (string, error) {
 	address, err := ParseServerURL(strings.TrimSuffix(strings.TrimRight(strings.TrimSpace(text), "/"), tokenPath))
 	if err != nil {
-		return "", ErrTokenURL
+		return "", ErrDomainURL
 	}
 	return address, nil
 }

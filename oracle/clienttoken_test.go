@@ -21,7 +21,7 @@ func TestParseTokenURL(t *testing.T) {
 		"https://id:secret@idcs-0123.example":      "",
 		"/oauth2/v1/token":                         "",
 	} {
-		if got, err := oracle.ParseTokenURL(text); got != want || (err == nil) != (want != "") {
+		if got, err := oracle.ParseDomainURL(text); got != want || (err == nil) != (want != "") {
 			t.Errorf("ParseTokenURL(%q) = %q, %v; want %q", text, got, err, want)
 		}
 	}

@@ -148,7 +148,7 @@ func TestStalledHandshakeClosesConnection(t *testing.T) {
 		gone <- struct{}{}
 	})
 	endpoint := endpointAt("https://"+address, "")
-	endpoint.RetryAttempts = 0
+	endpoint.MaxRequestRetries = 0
 
 	withShortestTimeout(t, func(timeout time.Duration) bool {
 		var connected atomic.Bool

@@ -84,7 +84,7 @@ type PasswordAndLockRules struct {
 }
 
 // PasswordRules are a directory's requirements for a new password. A zero field imposes no constraint, and numbers count characters.
-// Allowed, Forbidden and Required may contain commas. Package passwordgen decides whether those are separators.
+// AllowedChars, ForbiddenChars and RequiredChars may contain commas. Package passwordgen decides whether those are separators.
 type PasswordRules struct {
 	MinLength        int    `json:"min_length,omitempty"`
 	MaxLength        int    `json:"max_length,omitempty"`
@@ -99,9 +99,9 @@ type PasswordRules struct {
 	MaxRepeated      int    `json:"max_repeated,omitempty"`
 	MinNew           int    `json:"min_new,omitempty"` // characters not in the previous password
 	StartsWithLetter bool   `json:"starts_with_letter,omitempty"`
-	Allowed          string `json:"allowed,omitempty"`   // only these characters may occur
-	Forbidden        string `json:"forbidden,omitempty"` // none of these characters may occur
-	Required         string `json:"required,omitempty"`  // each of these characters must occur
+	AllowedChars     string `json:"allowed,omitempty"`   // only these characters may occur
+	ForbiddenChars   string `json:"forbidden,omitempty"` // none of these characters may occur
+	RequiredChars    string `json:"required,omitempty"`  // each of these characters must occur
 	NoUsername       bool   `json:"no_username,omitempty"`
 	NoNames          bool   `json:"no_names,omitempty"` // the user's first and last name must not occur
 }
@@ -134,9 +134,9 @@ func (c *Client) LookUp(ctx context.Context, directory Directory, username strin
 	return LookupResult{Login: LoginUnproved, Answer: unsent("a directory is of type fusion or identity_domain")}
 }
 
-// LookUpByToken is like LookUp, but uses an identity domain's cached token and never logs in. It returns false if there is no token
+// LookUpByCachedToken is like LookUp, but uses an identity domain's cached token and never logs in. It returns false if there is no token
 // or the domain rejects it. A rejected token is discarded.
-func (c *Client) LookUpByToken(ctx context.Context, directory Directory, username string) (LookupResult, bool) {
+func (c *Client) LookUpByCachedToken(ctx context.Context, directory Directory, username string) (LookupResult, bool) {
 	if directory.Kind != IdentityDomain || filterProblem(username) != "" {
 		return LookupResult{Login: LoginUnproved}, false
 	}

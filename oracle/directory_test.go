@@ -138,7 +138,7 @@ func TestUnsafeUserNameIsNotSent(t *testing.T) {
 			if look.Answered() || (len(username) > 1 && strings.Contains(look.Answer.Detail, username)) {
 				t.Errorf("%s at %s: answer = %+v", name, directory.Kind, look.Answer)
 			}
-			if look, ok := client.LookUpByToken(within(t, patience), directory, username); ok {
+			if look, ok := client.LookUpByCachedToken(within(t, patience), directory, username); ok {
 				t.Errorf("%s at %s by token: %+v", name, directory.Kind, look)
 			}
 		}
@@ -235,7 +235,7 @@ func TestHostIsCheckedBeforeEveryRequest(t *testing.T) {
 	client.LookUp(within(t, patience), directory, someone)
 	directory.Endpoint.AllowedHosts = nil
 
-	look, ok := client.LookUpByToken(within(t, patience), directory, someone)
+	look, ok := client.LookUpByCachedToken(within(t, patience), directory, someone)
 	if !ok || look.Answer.Outcome != oracle.HostNotAllowed {
 		t.Errorf("look = %+v, %v", look, ok)
 	}

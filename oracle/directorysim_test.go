@@ -236,7 +236,7 @@ func TestTokenReuseOnSimulator(t *testing.T) {
 
 	p.sim.Pod().Domain.RevokeTokens()
 	p.sim.Pod().ResetLogs()
-	if got, ok := client.LookUpByToken(within(t, patience), domain, user); ok || simRequests(p) != "Users" {
+	if got, ok := client.LookUpByCachedToken(within(t, patience), domain, user); ok || simRequests(p) != "Users" {
 		t.Errorf("by a token that was revoked: %+v, %v after %q", got, ok, simRequests(p))
 	}
 	if slices.ContainsFunc(p.sim.Pod().Requests(), func(r oraclesim.Request) bool { return r.HadPassword }) {
@@ -414,8 +414,8 @@ func TestUserStatusOnSimulator(t *testing.T) {
 			domain: domain(func(v *oracle.UserStatus) {
 				v.Rules.Password = &oracle.PasswordRules{
 					MinLength: 14, MaxLength: 30, MinLower: 2, MinUpper: 3, MinDigits: 4, MinSpecial: 5, MaxSpecial: 6, MinAlphas: 7,
-					MinAlphanumerics: 8, MinUnique: 9, MaxRepeated: 10, StartsWithLetter: true, Allowed: "!abc", Forbidden: "&<",
-					Required: "!", NoUsername: true,
+					MinAlphanumerics: 8, MinUnique: 9, MaxRepeated: 10, StartsWithLetter: true, AllowedChars: "!abc", ForbiddenChars: "&<",
+					RequiredChars: "!", NoUsername: true,
 				}
 			}),
 		},

@@ -114,9 +114,9 @@ func passwordRulesFrom(policy object) PasswordRules {
 		MaxRepeated:      charCount(policy, "maxRepeatedChars"),
 		MinNew:           charCount(policy, "distinctCharacters"),
 		StartsWithLetter: policy.tristate("startsWithAlphabet") == Yes,
-		Allowed:          characterSet(policy, "allowedChars"),
-		Forbidden:        characterSet(policy, "disallowedChars"),
-		Required:         characterSet(policy, "requiredChars"),
+		AllowedChars:     characterSet(policy, "allowedChars"),
+		ForbiddenChars:   characterSet(policy, "disallowedChars"),
+		RequiredChars:    characterSet(policy, "requiredChars"),
 		NoUsername:       policy.tristate("userNameDisallowed") == Yes,
 		NoNames:          policy.tristate("firstNameDisallowed") == Yes || policy.tristate("lastNameDisallowed") == Yes,
 	}

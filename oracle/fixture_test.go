@@ -116,7 +116,7 @@ func certificateOf(server *httptest.Server) string {
 func endpointAt(url, caCert string) oracle.Endpoint {
 	return oracle.Endpoint{
 		ServerURL: url, CACert: caCert, AllowedHosts: []string{"localhost", "127.0.0.1"},
-		Timeout: patience, RetryAttempts: 1,
+		Timeout: patience, MaxRequestRetries: 1,
 	}
 }
 

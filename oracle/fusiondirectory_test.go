@@ -194,7 +194,7 @@ func TestFusionLookUpRequestFormat(t *testing.T) {
 	p := startServer(t, body(200, "application/json", list()))
 	client := newClient(t)
 	client.LookUp(within(t, patience), fusionAt(p), someone)
-	if look, ok := client.LookUpByToken(within(t, patience), fusionAt(p), someone); ok || look.Answered() {
+	if look, ok := client.LookUpByCachedToken(within(t, patience), fusionAt(p), someone); ok || look.Answered() {
 		t.Errorf("by token: %+v, %v", look, ok)
 	}
 

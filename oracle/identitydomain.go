@@ -33,7 +33,7 @@ func domainAttributes() []string {
 
 // lookUpDomain looks up a user in an identity domain. If the cached token is missing or rejected, it logs in once to get a new token.
 func (c *Client) lookUpDomain(ctx context.Context, directory Directory, username string) LookupResult {
-	if look, answered := c.LookUpByToken(ctx, directory, username); answered {
+	if look, answered := c.LookUpByCachedToken(ctx, directory, username); answered {
 		return look
 	}
 

@@ -45,7 +45,7 @@ func TestLookUpsHoldNoCredential(t *testing.T) {
 					word      string
 				}{{fusionAt(fusion), awkward}, {domainAt(whole), awkward}, {domainAt(giving), awkwardToken}} {
 					directory := test.directory
-					directory.Endpoint.RetryAttempts = 0
+					directory.Endpoint.MaxRequestRetries = 0
 					directory.Login.Password = secret.New(awkward)
 
 					look := client.LookUp(within(t, patience), directory, someone)

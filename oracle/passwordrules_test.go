@@ -39,11 +39,11 @@ func TestPasswordRules(t *testing.T) {
 		`"userNameDisallowed":true`:                       {NoUsername: true},
 		`"firstNameDisallowed":true`:                      {NoNames: true},
 		`"lastNameDisallowed":true`:                       {NoNames: true},
-		`"allowedChars":"cabc!"`:                          {Allowed: "!abc"},
-		`"disallowedChars":"<ä&\"<"`:                      {Forbidden: `"&<ä`},
-		`"requiredChars":"#"`:                             {Required: "#"},
-		`"allowedChars":"` + many + `"`:                   {Allowed: "x"},
-		`"allowedChars":"` + string(keyboard) + `"`:       {Allowed: string(keyboard)},
+		`"allowedChars":"cabc!"`:                          {AllowedChars: "!abc"},
+		`"disallowedChars":"<ä&\"<"`:                      {ForbiddenChars: `"&<ä`},
+		`"requiredChars":"#"`:                             {RequiredChars: "#"},
+		`"allowedChars":"` + many + `"`:                   {AllowedChars: "x"},
+		`"allowedChars":"` + string(keyboard) + `"`:       {AllowedChars: string(keyboard)},
 		`"allowedChars":"` + string(keyboard) + "!" + `"`: {},
 		`"allowedChars":["a"],"requiredChars":null`:       {},
 		`"disallowedSubstrings":["oracle"],"disallowedUserAttributeValues":["nickName"],"dictionaryWordDisallowed":true`:                                  {},
@@ -110,7 +110,7 @@ func TestPasswordRulesHoldNoCredential(t *testing.T) {
 		}
 
 		rules := oracle.RulesFrom([]byte(`{` + strings.Join(members, ",") + `}`))
-		if rules.Password == nil || rules.Password.Required == "" {
+		if rules.Password == nil || rules.Password.RequiredChars == "" {
 			t.Fatal("nothing is read, so nothing is tried")
 		}
 
@@ -141,7 +141,7 @@ func wantRulesInPolicy(t *testing.T, rules *oracle.PasswordRules, said map[strin
 		}
 	}
 
-	for name, got := range map[string]string{"allowedChars": rules.Allowed, "disallowedChars": rules.Forbidden, "requiredChars": rules.Required} {
+	for name, got := range map[string]string{"allowedChars": rules.AllowedChars, "disallowedChars": rules.ForbiddenChars, "requiredChars": rules.RequiredChars} {
 		text, _ := said[name].(string)
 		set := []rune(got)
 		if !slices.IsSorted(set) || len(slices.Compact(slices.Clone(set))) != len(set) || len(set) > 256 {

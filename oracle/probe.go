@@ -106,9 +106,9 @@ func MayBePublic(probe string) bool {
 
 var describeAction = regexp.MustCompile(`(?i)^([^/?]+/[^/?]+)/describe\b`)
 
-// ReplacePublicProbe returns a probe that needs a login, to use in place of one that a pod may serve without. If public is the /describe
+// AuthenticatedProbeFor returns a probe that needs a login, to use in place of one that a pod may serve without. If public is the /describe
 // path of a collection, the result reads that collection, and described is true. Otherwise the result reads the ledgers.
-func ReplacePublicProbe(public string) (probe string, described bool) {
+func AuthenticatedProbeFor(public string) (probe string, described bool) {
 	if match := describeAction.FindStringSubmatch(public); match != nil {
 		return match[1] + "?limit=1", true
 	}

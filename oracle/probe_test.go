@@ -162,7 +162,7 @@ func TestProbesWorkOnPodThatRejectsFields(t *testing.T) {
 	})
 
 	endpoint := p.endpoint
-	endpoint.RetryAttempts = 0
+	endpoint.MaxRequestRetries = 0
 
 	for _, m := range oracle.Modules() {
 		findings := newClient(t).Survey(within(t, patience), endpoint, login(), []oracle.ModuleProbes{oracle.ProbesFor(m, "")})

@@ -86,7 +86,7 @@ func TestProxyFromEnvironment(t *testing.T) {
 			address := strings.TrimPrefix(p.endpoint.ServerURL, "https://")
 			proxy := startProxy(t, address, test.reply)
 			endpoint := p.endpoint
-			endpoint.RetryAttempts = 0
+			endpoint.MaxRequestRetries = 0
 
 			if test.host == "" {
 				_, port, err := net.SplitHostPort(address)

@@ -151,7 +151,7 @@ func (c credential) secretEncodings() []string {
 			forms = append(forms, base64.RawStdEncoding.EncodeToString([]byte(text)), base64.RawURLEncoding.EncodeToString([]byte(text)))
 		}
 	}
-	for _, word := range []secret.Value{c.login.Password, c.newPassword} {
+	for _, word := range []secret.Value{c.login.Password, c.newPasswordToRedact} {
 		if password := word.Reveal(); password != "" {
 			encoded := url.QueryEscape(password) // OAuth client secrets are sent in this form
 			forms = append(forms, password, strings.ReplaceAll(password, " ", "+"), encoded)

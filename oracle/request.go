@@ -54,9 +54,9 @@ type reply struct {
 
 // A credential authenticates a request. A token takes precedence over the login, and the zero value is anonymous.
 type credential struct {
-	login       Login // if token is set, the login is not sent, and is kept only for redaction
-	token       secret.Value
-	newPassword secret.Value // the new password being set, kept for redaction
+	login               Login // if token is set, the login is not sent, and is kept only for redaction
+	token               secret.Value
+	newPasswordToRedact secret.Value // the new password being set, kept for redaction
 	// jwtsToRedact holds the signed JWTs that the request's body contains, so that they can be redacted from error messages.
 	jwtsToRedact []secret.Value
 	// isOAuthClient is set if login is an OAuth client's ID and secret, which must be URL-encoded in the Authorization header.
@@ -105,7 +105,7 @@ func (c *Client) do(ctx context.Context, endpoint Endpoint, req request) Answer 
 
 	// trip records whether the last attempt connected and got a status. That decides whether to retry, and how to report a failure.
 	trip := &trackingRoundTripper{next: transport}
-	retry := &retryState{trip: trip, isLogin: req.auth.isLogin(), noJitter: c.NoJitter}
+	retry := &requestRetryState{trip: trip, isLogin: req.auth.isLogin(), noJitter: c.NoJitter}
 	sender := &retryablehttp.Client{
 		HTTPClient: &http.Client{
 			Transport: trip,
@@ -113,7 +113,7 @@ func (c *Client) do(ctx context.Context, endpoint Endpoint, req request) Answer 
 			// A redirect could send the password to a host outside allowed_hosts.
 			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 		},
-		RetryMax:     endpoint.RetryAttempts,
+		RetryMax:     endpoint.MaxRequestRetries,
 		RetryWaitMin: retryWaitMin,
 		RetryWaitMax: retryWaitMax,
 		CheckRetry:   retry.shouldRetry,

@@ -176,7 +176,7 @@ func TestNothingIsWrittenAfterDeadline(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			p := startServer(t, body(200, "application/json", envelope))
-			p.endpoint.RetryAttempts = 5
+			p.endpoint.MaxRequestRetries = 5
 			var got oracle.Answer
 			sendSuspended(t, test.hook, test.timely, func(ctx context.Context) {
 				got = ask(ctx, newClient(t), p.endpoint, login())

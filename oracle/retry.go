@@ -16,7 +16,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/netproxy"
 )
 
-type retryState struct {
+type requestRetryState struct {
 	trip         *trackingRoundTripper
 	isLogin      bool // the request carries a password or a client's secret
 	noJitter     bool
@@ -26,7 +26,7 @@ type retryState struct {
 
 // shouldRetry implements retryablehttp.CheckRetry. It declines a retry that would start after the deadline, because the current response
 // is more informative than a timeout.
-func (r *retryState) shouldRetry(ctx context.Context, response *http.Response, err error) (bool, error) {
+func (r *requestRetryState) shouldRetry(ctx context.Context, response *http.Response, err error) (bool, error) {
 	r.nextDelay = r.jittered(retryablehttp.DefaultBackoff(retryWaitMin, retryWaitMax, r.attemptsMade, response))
 	r.attemptsMade++
 	if ctx.Err() != nil || !fitsBeforeDeadline(ctx, r.nextDelay) {
@@ -39,7 +39,7 @@ func (r *retryState) shouldRetry(ctx context.Context, response *http.Response, e
 		(response.StatusCode >= http.StatusInternalServerError && response.StatusCode != http.StatusNotImplemented), nil
 }
 
-func (r *retryState) isRetryable(err error) bool {
+func (r *requestRetryState) isRetryable(err error) bool {
 	if r.isLogin && r.trip.mayHaveReachedServer() {
 		return false
 	}
@@ -47,13 +47,13 @@ func (r *retryState) isRetryable(err error) bool {
 }
 
 // backoff implements retryablehttp.Backoff. It returns the delay that shouldRetry computed from Retry-After or by exponential backoff.
-func (r *retryState) backoff(time.Duration, time.Duration, int, *http.Response) time.Duration {
+func (r *requestRetryState) backoff(time.Duration, time.Duration, int, *http.Response) time.Duration {
 	return r.nextDelay
 }
 
 // jittered adds up to 20% to wait, so that the integrations of a pod do not retry together. A negative wait comes from an
 // overflowing Retry-After and is treated as maxRetryAfter.
-func (r *retryState) jittered(wait time.Duration) time.Duration {
+func (r *requestRetryState) jittered(wait time.Duration) time.Duration {
 	if wait < 0 || wait > maxRetryAfter {
 		wait = maxRetryAfter
 	}

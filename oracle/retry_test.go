@@ -59,7 +59,7 @@ func TestRetries(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			p := startSim(t, test.faults...)
-			p.endpoint.RetryAttempts = test.attempts
+			p.endpoint.MaxRequestRetries = test.attempts
 			wantAnswer(t, ask(within(t, test.deadline), newClient(t), p.endpoint, login()), test.want)
 			if p.logins() != test.logins {
 				t.Errorf("%d requests with the password reached the pod, want %d", p.logins(), test.logins)

@@ -29,9 +29,9 @@ func FitsSearch(usernames []string) bool {
 	return len(usernames) <= maxSearchNames && len(escapeQuery(strings.Join(usernames, ""))) <= maxSearchBytes
 }
 
-// SearchByToken reads one or more users of an identity domain in one request. Like LookUpByToken, it never logs in, and returns false
+// SearchByCachedToken reads one or more users of an identity domain in one request. Like LookUpByCachedToken, it never logs in, and returns false
 // if there is no token or the domain rejects it. It sends nothing if any name could make the filter match another user.
-func (c *Client) SearchByToken(ctx context.Context, directory Directory, usernames []string) (UserSearchResult, bool) {
+func (c *Client) SearchByCachedToken(ctx context.Context, directory Directory, usernames []string) (UserSearchResult, bool) {
 	search := UserSearchResult{Users: make([]UserStatus, len(usernames))}
 	for _, name := range usernames {
 		if reason := filterProblem(name); reason != "" {

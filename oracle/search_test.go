@@ -17,7 +17,7 @@ func search(t *testing.T, users http.HandlerFunc, names ...string) (oracle.UserS
 	p := domain{token: okJSON(tokenAnswer), users: users}.start(t)
 	client := newClient(t)
 	client.LookUp(within(t, patience), domainAt(p), someone)
-	found, hasToken := client.SearchByToken(within(t, patience), domainAt(p), names)
+	found, hasToken := client.SearchByCachedToken(within(t, patience), domainAt(p), names)
 	if !hasToken {
 		t.Fatal("no token after a login")
 	}
@@ -125,11 +125,11 @@ func TestSearchOnSimulator(t *testing.T) {
 	must(t, p.sim.Pod().Lock(names[1]))
 
 	client := newClient(t)
-	if _, hasToken := client.SearchByToken(within(t, patience), domain, names); hasToken || simRequests(p) != "" {
+	if _, hasToken := client.SearchByCachedToken(within(t, patience), domain, names); hasToken || simRequests(p) != "" {
 		t.Fatalf("a search without a token sent %q", simRequests(p))
 	}
 	client.LookUp(within(t, patience), domain, user)
-	found, _ := client.SearchByToken(within(t, patience), domain, names)
+	found, _ := client.SearchByCachedToken(within(t, patience), domain, names)
 	for i, want := range []oracle.Tristate{oracle.No, oracle.Yes, oracle.No, oracle.No, oracle.NotKnown} {
 		if got := found.Users[i].Locked; got != want {
 			t.Errorf("%s is locked: %q, want %q", names[i], got, want)
@@ -139,7 +139,7 @@ func TestSearchOnSimulator(t *testing.T) {
 	p.sim.Pod().Domain.RevokeTokens()
 	p.sim.Pod().ResetLogs()
 	for range 2 {
-		if _, hasToken := client.SearchByToken(within(t, patience), domain, names); hasToken || simRequests(p) != "Users" {
+		if _, hasToken := client.SearchByCachedToken(within(t, patience), domain, names); hasToken || simRequests(p) != "Users" {
 			t.Errorf("with a revoked token: %v after %q, want one request in all", hasToken, simRequests(p))
 		}
 	}

@@ -119,7 +119,7 @@ func TestDetailsHoldNoPassword(t *testing.T) {
 			t.Parallel()
 			var form string
 			p := startServer(t, func(w http.ResponseWriter, r *http.Request) { carry(w, echoes(r)[form]) })
-			p.endpoint.RetryAttempts = 0
+			p.endpoint.MaxRequestRetries = 0
 			client := newClient(t)
 			request, err := http.NewRequest(http.MethodGet, p.endpoint.ServerURL, nil)
 			must(t, err)
@@ -151,7 +151,7 @@ func TestDetailsHoldNoClientSecret(t *testing.T) {
 			t.Parallel()
 			var echo func(*http.Request) string
 			p := startServer(t, func(w http.ResponseWriter, r *http.Request) { carry(w, echo(r)) })
-			p.endpoint.RetryAttempts = 0
+			p.endpoint.MaxRequestRetries = 0
 			client := newClient(t)
 
 			try := func(form string) {
@@ -381,7 +381,7 @@ func TestSecretAndTokenAreSentOnlyWhereNeeded(t *testing.T) {
 	client, directory := newClient(t), domainAt(p)
 	client.LookUp(within(t, patience), directory, someone)
 	before := len(p.requests())
-	if look, ok := client.LookUpByToken(within(t, patience), directory, someone); !ok || !look.Answered() {
+	if look, ok := client.LookUpByCachedToken(within(t, patience), directory, someone); !ok || !look.Answered() {
 		t.Fatalf("look = %+v, %v", look, ok)
 	}
 

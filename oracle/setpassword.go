@@ -60,9 +60,9 @@ func (c *Client) SetPassword(ctx context.Context, directory Directory, userID, u
 	return notSet(LoginUnproved, unsent("a directory is of type fusion or identity_domain"))
 }
 
-// SetPasswordByToken is like SetPassword, but uses an identity domain's cached token and never logs in. It returns false, with
+// SetPasswordByCachedToken is like SetPassword, but uses an identity domain's cached token and never logs in. It returns false, with
 // nothing changed, if there is no token or the domain rejects it. A rejected token is discarded.
-func (c *Client) SetPasswordByToken(
+func (c *Client) SetPasswordByCachedToken(
 	ctx context.Context, directory Directory, userID, username string, password secret.Value,
 ) (SetResponse, bool) {
 	none := notSet(LoginUnproved, Answer{})
@@ -89,7 +89,7 @@ func setPasswordArgsProblem(directory Directory, userID, username string, passwo
 		return reason
 	}
 	switch {
-	case !plainID.MatchString(userID) || containsSecret(userID, credential{login: directory.Login, newPassword: password}):
+	case !plainID.MatchString(userID) || containsSecret(userID, credential{login: directory.Login, newPasswordToRedact: password}):
 		return "the directory's id of the user cannot be part of an address: look the user up again"
 	case password.IsZero() || !utf8.ValidString(password.Reveal()): // JSON encoding would alter invalid UTF-8
 		return "a password to set is UTF-8 and not empty"
@@ -133,7 +133,7 @@ func fusionSetPasswordRequest(login Login, userID string, password secret.Value)
 		pathAndQuery: fusionUsersPath + "/" + userID,
 		accept:       acceptSCIM,
 		json:         setPasswordBody{Schemas: []string{fusionUserSchema}, Password: password.Reveal()}.encodeJSON(),
-		auth:         credential{login: login, newPassword: password},
+		auth:         credential{login: login, newPasswordToRedact: password},
 	}
 }
 
@@ -148,7 +148,7 @@ func domainSetPasswordRequest(login Login, token secret.Value, userID string, pa
 			Password:           password.Reveal(),
 			BypassNotification: true,
 		}.encodeJSON(),
-		auth: credential{login: login, token: token, newPassword: password},
+		auth: credential{login: login, token: token, newPasswordToRedact: password},
 	}
 }
 
@@ -163,7 +163,7 @@ func (c *Client) setInFusion(ctx context.Context, directory Directory, userID st
 func (c *Client) setInDomain(
 	ctx context.Context, directory Directory, userID, username string, password secret.Value,
 ) SetResponse {
-	if response, done := c.SetPasswordByToken(ctx, directory, userID, username, password); done {
+	if response, done := c.SetPasswordByCachedToken(ctx, directory, userID, username, password); done {
 		return response
 	}
 
@@ -197,7 +197,7 @@ func (c *Client) setByToken(
 // sendPasswordChange sends a password change without retries. An attempt can change the password even if its response is lost. Oracle would then
 // reject the retry as password reuse, and the change would appear to have failed.
 func (c *Client) sendPasswordChange(ctx context.Context, endpoint Endpoint, req request, userID string) SetResponse {
-	endpoint.RetryAttempts = 0
+	endpoint.MaxRequestRetries = 0
 	response := SetResponse{Result: SetUnknown}
 	response.Answer = c.do(ctx, endpoint, req.withSetResult(userID, &response.Result))
 	if response.Answer.Delivery == NotSent {

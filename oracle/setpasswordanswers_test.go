@@ -190,7 +190,7 @@ func TestSetPasswordAnswers(t *testing.T) {
 			t.Run(name+" at "+string(kind), func(t *testing.T) {
 				t.Parallel()
 				p, directory := setterAt(t, kind, test.handler)
-				directory.Endpoint.RetryAttempts = 2
+				directory.Endpoint.MaxRequestRetries = 2
 				got := newClient(t).SetPassword(within(t, patience), directory, guid, someone, secret.New(fresh))
 
 				login, answer := test.login, test.answer

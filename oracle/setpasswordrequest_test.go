@@ -144,7 +144,7 @@ func TestInvalidPasswordChangeIsNotSent(t *testing.T) {
 			}
 
 			if test.outcome == oracle.UnexpectedContent {
-				got, done := client.SetPasswordByToken(within(t, patience), test.directory, test.id, test.username, secret.New(test.word))
+				got, done := client.SetPasswordByCachedToken(within(t, patience), test.directory, test.id, test.username, secret.New(test.word))
 				if done || got.Result != oracle.SetNotDone {
 					t.Errorf("%s at %s by token: %+v, %v", name, kind, got, done)
 				}
@@ -157,7 +157,7 @@ func TestInvalidPasswordChangeIsNotSent(t *testing.T) {
 	}
 
 	p, directory := setterAt(t, oracle.FusionDirectory, okJSON(`{"id":"`+guid+`"}`))
-	if got, done := newClient(t).SetPasswordByToken(within(t, patience), directory, guid, someone, secret.New(fresh)); done || asked(p) != "" {
+	if got, done := newClient(t).SetPasswordByCachedToken(within(t, patience), directory, guid, someone, secret.New(fresh)); done || asked(p) != "" {
 		t.Errorf("Fusion by token: %+v, %v after %s", got, done, asked(p))
 	}
 }
@@ -190,7 +190,7 @@ func TestPasswordChangeIsNeverResent(t *testing.T) {
 			})
 
 			directory := map[oracle.DirectoryKind]oracle.Directory{oracle.FusionDirectory: fusionAt(p), oracle.IdentityDomain: domainAt(p)}[kind]
-			directory.Endpoint.RetryAttempts = 5
+			directory.Endpoint.MaxRequestRetries = 5
 			client := newClient(t)
 
 			first := client.SetPassword(within(t, patience), directory, guid, someone, secret.New(fresh))

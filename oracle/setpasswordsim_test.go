@@ -334,13 +334,13 @@ func TestSetOverSimulatedDomain(t *testing.T) {
 	}
 }
 
-// A cached token saves a login. A revoked token sets nothing; SetPassword then renews it once, and SetPasswordByToken does not.
+// A cached token saves a login. A revoked token sets nothing; SetPassword then renews it once, and SetPasswordByCachedToken does not.
 func TestSetWithTokens(t *testing.T) {
 	t.Parallel()
 	p, directory, id := startSetting(t, oracle.IdentityDomain, oraclesim.Switches{})
 	client := newClient(t)
 	byToken := func() (oracle.SetResponse, bool) {
-		return client.SetPasswordByToken(within(t, patience), directory, id, user, secret.New(fresh))
+		return client.SetPasswordByCachedToken(within(t, patience), directory, id, user, secret.New(fresh))
 	}
 	whole := func() (oracle.SetResponse, bool) {
 		return client.SetPassword(within(t, patience), directory, id, user, secret.New(fresh)), true

@@ -168,7 +168,7 @@ func TestRetryDelays(t *testing.T) {
 			}
 		})
 
-		p.endpoint.RetryAttempts = 2
+		p.endpoint.MaxRequestRetries = 2
 		if got := ask(within(t, patience), client, p.endpoint, login()); got.Outcome != oracle.OK {
 			t.Fatalf("answer = %+v", got)
 		}
@@ -189,7 +189,7 @@ func TestRetryDelaysDifferUnlessNoJitterIsSet(t *testing.T) {
 	for name, noJitter := range map[string]bool{"by default": false, "with NoJitter": true} {
 		inFakeTime(t, name, func(t *testing.T) {
 			p, client := startInMemory(t, retryAfter("1", http.StatusServiceUnavailable))
-			p.endpoint.RetryAttempts = 1
+			p.endpoint.MaxRequestRetries = 1
 			client.NoJitter = noJitter
 
 			delays := map[time.Duration]bool{}

@@ -49,7 +49,7 @@ func (c *Client) tokenFor(ctx context.Context, directory Directory) (credential,
 
 	grant, answer := c.requestToken(ctx, directory)
 	if answer.Outcome != OK {
-		return credential{}, tokenLoginResult(answer), answer
+		return credential{}, failedTokenLoginResult(answer), answer
 	}
 
 	c.tokens.keep(directory, grant)
@@ -137,9 +137,9 @@ func grantedLife(answer object, token string, now time.Time) time.Duration {
 	return time.Duration(min(seconds, maxTokenLife.Seconds()) * float64(time.Second))
 }
 
-// tokenLoginResult returns the login result of a failed token request. Unlike a 403 from a resource, a 403 from the token endpoint
+// failedTokenLoginResult returns the login result of a failed token request. Unlike a 403 from a resource, a 403 from the token endpoint
 // does not prove that the secret is valid.
-func tokenLoginResult(answer Answer) LoginResult {
+func failedTokenLoginResult(answer Answer) LoginResult {
 	switch {
 	case answer.Outcome == Refused:
 		return LoginRefused

@@ -140,7 +140,7 @@ func (d *revokingDomain) revoke() {
 	d.good = "none"
 }
 
-// One login serves until its token is refused. LookUp then logs in once more, and LookUpByToken never does.
+// One login serves until its token is refused. LookUp then logs in once more, and LookUpByCachedToken never does.
 func TestTokensAreRenewedOnce(t *testing.T) {
 	t.Parallel()
 	d := &revokingDomain{}
@@ -148,7 +148,7 @@ func TestTokensAreRenewedOnce(t *testing.T) {
 	client, directory := newClient(t), domainAt(p)
 	lookUp := func() oracle.LookupResult { return client.LookUp(within(t, patience), directory, someone) }
 	byToken := func() (oracle.LookupResult, bool) {
-		return client.LookUpByToken(within(t, patience), directory, someone)
+		return client.LookUpByCachedToken(within(t, patience), directory, someone)
 	}
 	step := func(name, want string, ok bool) {
 		t.Helper()
@@ -223,12 +223,12 @@ func TestTokensHaveOneOwner(t *testing.T) {
 	for name, change := range others {
 		other := owner
 		change(&other)
-		if look, ok := client.LookUpByToken(within(t, patience), other, someone); ok {
+		if look, ok := client.LookUpByCachedToken(within(t, patience), other, someone); ok {
 			t.Errorf("%s: %+v", name, look)
 		}
 	}
 
-	if _, ok := client.LookUpByToken(within(t, patience), owner, someone); !ok || asked(p) != "token Basic, Users Bearer, Users Bearer" {
+	if _, ok := client.LookUpByCachedToken(within(t, patience), owner, someone); !ok || asked(p) != "token Basic, Users Bearer, Users Bearer" {
 		t.Errorf("the owner: %v after %s", ok, asked(p))
 	}
 }

@@ -126,7 +126,7 @@ func (c *Client) requestTokenByGrant(
 	ctx context.Context, domain Endpoint, grant request, life time.Duration,
 ) (_ UserToken, _ TokenRefusal, _ Answer, ahead time.Duration) {
 	began := clock.Monotonic()
-	domain.RetryAttempts = 0 // the caller paces retries, and a domain accepts each assertion only once
+	domain.MaxRequestRetries = 0 // the caller paces retries, and a domain accepts each assertion only once
 
 	var issued issuedToken
 	var lastReply reply // kept to read the headers and the OAuth error code if the request fails

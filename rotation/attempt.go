@@ -29,8 +29,8 @@ type Attempt struct {
 	Release bool
 	// TokenKind says whether a token comes from a signer or a client secret, which selects the guard's rule for sending it. Uncounted means
 	// that a refusal of the token is not charged, because it verifies a new client secret, whose user may not exist yet.
-	TokenKind account.LoginKind
-	Uncounted bool
+	TokenKind           account.LoginKind
+	SkipChargeIfRefused bool
 	// DryRun means that the Verifier only returns the lockout guard's decision. Nothing is sent or stored.
 	DryRun bool
 	// LastStorageWriteAt is when the caller last wrote to storage, or zero. A recent write proves that this Vault node is still active.
@@ -83,9 +83,9 @@ const (
 
 // attemptRules say when an attempt is skipped, and how the login ledger records it.
 type attemptRules struct {
-	skipRejected         bool // skip a password that Oracle refused recently
-	skipPredictedRefusal bool // skip a recently refused password while the directory shows a reason for the refusal
-	skipReplaced         bool // skip a password that a rotation has replaced
+	skipRejected           bool // skip a password that Oracle refused recently
+	skipPredictedRefusal   bool // skip a recently refused password while the directory shows a reason for the refusal
+	skipReplacedByRotation bool // skip a password that a rotation has replaced
 	// skipJustReplaced skips a password that a write is replacing. The write's accepted login ends a hold, and a check that was waiting for
 	// the hold to end must not send the old password before the write has stored the new one.
 	skipJustReplaced bool
@@ -105,11 +105,11 @@ func (k AttemptKind) rules() attemptRules {
 	case holdRelease:
 		return attemptRules{isRelease: true}
 	case writtenLogin:
-		return attemptRules{skipRejected: true, skipReplaced: true}
+		return attemptRules{skipRejected: true, skipReplacedByRotation: true}
 	case confirmedLogin:
 		return attemptRules{skipRejected: true}
 	case writtenRetry:
-		return attemptRules{skipPredictedRefusal: true, skipReplaced: true}
+		return attemptRules{skipPredictedRefusal: true, skipReplacedByRotation: true}
 	case confirmedRetry:
 		return attemptRules{skipPredictedRefusal: true}
 	case rotationLogin:

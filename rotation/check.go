@@ -39,7 +39,7 @@ func (e *Engine) Check(ctx context.Context, req CheckRequest) (lockout.Decision,
 	// This check may be the first login to one of the directory's pods. The directory then stores that pod as its own.
 	defer e.store.TryBindDirectoryPods(ctx, planned.Integration.Directory)
 
-	tokenLimit := tokenTimeLimitOf(ctx)
+	tokenLimit := tokenTestTimeLimitOf(ctx)
 	tokenLimit.alsoTestsPassword = len(plan.passwordSides) > 0 && req.Trigger != TriggerSchedule
 
 	if req.Permit != nil && plan.holdsPermitThroughout() {
@@ -51,14 +51,14 @@ func (e *Engine) Check(ctx context.Context, req CheckRequest) (lockout.Decision,
 
 	if plan.testsToken {
 		// The test of a password begins with a lookup in the directory. Without a password, the lookup is a step of its own.
-		if plan.endsWithToken(req, snapshot()) {
-			if err := e.tokenChecker.observe(ctx, req.Name); err != nil {
+		if plan.skipsPasswordTests(req, snapshot()) {
+			if err := e.tokenChecker.refreshObservation(ctx, req.Name); err != nil {
 				return lockout.Decision{}, err
 			}
 		}
 
 		decision, err := e.tokenChecker.checkToken(ctx, req, tokenLimit)
-		if err != nil || plan.endsWithToken(req, snapshot()) {
+		if err != nil || plan.skipsPasswordTests(req, snapshot()) {
 			return decision, err
 		}
 	}

@@ -11,19 +11,19 @@ import (
 // A CheckRequest says which integration to check, and why.
 type CheckRequest struct {
 	Name           string
-	Trigger        Trigger
-	Side           account.Side // for TriggerRelease, the account whose hold is released; otherwise empty
+	Trigger        CheckTrigger
+	SideToRelease  account.Side // for TriggerRelease, the account whose hold is released; otherwise empty
 	LeastPrivilege bool         // also probe the modules that were not selected
 	Actor          string       // who the history names as the cause of the check
 	Permit         sweep.Permit // limits the scheduler's concurrent requests to Oracle; nil if not needed or already taken
 }
 
-// A Trigger is the cause of a check.
-type Trigger int
+// A CheckTrigger is the cause of a check.
+type CheckTrigger int
 
 const (
 	// TriggerRequest is a request to check/NAME, or an application's report of a failed login. It respects a hold.
-	TriggerRequest Trigger = iota
+	TriggerRequest CheckTrigger = iota
 	// TriggerSchedule is the scheduler.
 	TriggerSchedule
 	// TriggerForce is a request with force=true, which logs in despite a hold.
@@ -33,7 +33,7 @@ const (
 )
 
 // Initiator returns on whose budget the lockout guard counts the check's failed logins.
-func (t Trigger) Initiator() lockout.Initiator {
+func (t CheckTrigger) Initiator() lockout.Initiator {
 	if t == TriggerForce || t == TriggerRelease {
 		return lockout.ByOperator
 	}
@@ -41,7 +41,7 @@ func (t Trigger) Initiator() lockout.Initiator {
 }
 
 // eventKind returns how the integration's history lists the check.
-func (t Trigger) eventKind() account.EventKind {
+func (t CheckTrigger) eventKind() account.EventKind {
 	if t == TriggerRelease {
 		return account.EventRelease
 	}
@@ -58,7 +58,7 @@ type checkPlan struct {
 func planCheck(req CheckRequest, s account.Snapshot, now time.Time) checkPlan {
 	sides := []account.Side{account.SideCurrent}
 	if req.Trigger == TriggerRelease {
-		sides = []account.Side{req.Side}
+		sides = []account.Side{req.SideToRelease}
 	} else if s.Standby != nil {
 		sides = append(sides, account.SideStandby)
 	}
@@ -73,7 +73,7 @@ func planCheck(req CheckRequest, s account.Snapshot, now time.Time) checkPlan {
 	case req.Trigger == TriggerRelease:
 		// A token without any result is tested first, because a rejected password could use up the last attempt that the guard allows.
 		untested := s.TokenRecord().LastCheck.IsZero()
-		return checkPlan{testsToken: untested && req.Side == account.SideCurrent, passwordSides: sides}
+		return checkPlan{testsToken: untested && req.SideToRelease == account.SideCurrent, passwordSides: sides}
 
 	case req.Trigger == TriggerForce,
 		req.Trigger == TriggerRequest && !s.PasswordLoginsEnded(),
@@ -87,9 +87,9 @@ func planCheck(req CheckRequest, s account.Snapshot, now time.Time) checkPlan {
 // single password instead takes it just before its first request, so that other checks can send while it reads and writes storage.
 func (p checkPlan) holdsPermitThroughout() bool { return p.testsToken || len(p.passwordSides) > 1 }
 
-// endsWithToken reports whether the check stops after testing the token and tests no password, given the integration's latest snapshot. If
+// skipsPasswordTests reports whether the check stops after testing the token and tests no password, given the integration's latest snapshot. If
 // Oracle seems to have ended password logins and rejects the token too, the account may be locked, so only an operator may send the password.
-func (p checkPlan) endsWithToken(req CheckRequest, s account.Snapshot) bool {
+func (p checkPlan) skipsPasswordTests(req CheckRequest, s account.Snapshot) bool {
 	return len(p.passwordSides) == 0 || (req.Trigger.Initiator() == lockout.ByEngine && s.PasswordChecksSuspended())
 }
 
@@ -97,6 +97,6 @@ func (p checkPlan) endsWithToken(req CheckRequest, s account.Snapshot) bool {
 // The pod may accept tokens again if its outage has just ended, or if an operator releases the hold on their user.
 func (p checkPlan) retestsToken(req CheckRequest, before, after account.Snapshot) bool {
 	outageEnded := before.TokenSharesOutage() && after.EffectiveRecord().LastSuccess.After(before.EffectiveRecord().LastSuccess)
-	released := req.Trigger == TriggerRelease && req.Side == account.SideCurrent
+	released := req.Trigger == TriggerRelease && req.SideToRelease == account.SideCurrent
 	return outageEnded || (released && !p.testsToken && after.TokenRecord().LastLoginResult == account.LoginRefused)
 }

@@ -16,8 +16,8 @@ func TestPlanCheck(t *testing.T) {
 		requested      = CheckRequest{Trigger: TriggerRequest}
 		scheduled      = CheckRequest{Trigger: TriggerSchedule}
 		forced         = CheckRequest{Trigger: TriggerForce}
-		releaseCurrent = CheckRequest{Trigger: TriggerRelease, Side: account.SideCurrent}
-		releaseStandby = CheckRequest{Trigger: TriggerRelease, Side: account.SideStandby}
+		releaseCurrent = CheckRequest{Trigger: TriggerRelease, SideToRelease: account.SideCurrent}
+		releaseStandby = CheckRequest{Trigger: TriggerRelease, SideToRelease: account.SideStandby}
 
 		current = []account.Side{account.SideCurrent}
 		standby = []account.Side{account.SideStandby}

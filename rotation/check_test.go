@@ -179,7 +179,7 @@ func TestCorrectionOfFutureTimestampsIsStored(t *testing.T) {
 	runCheck(t, none, func(_ *testing.T, f *fixture) {
 		ahead := time.Now().AddDate(5, 0, 0)
 		f.editLedger(mounttest.User, func(l *lockout.Ledger) {
-			l.Charges = []lockout.Charge{{ID: "x", By: lockout.ByEngine, State: lockout.ChargeRefused, Time: ahead, Deadline: ahead}}
+			l.Charges = []lockout.Charge{{ID: "x", By: lockout.ByEngine, State: lockout.ChargeRefused, Time: ahead, SendDeadline: ahead}}
 		})
 		end := time.Now().Add(24 * time.Hour).UTC().Format(time.RFC3339)
 		for _, wait := range []time.Duration{23 * time.Hour, time.Hour} {

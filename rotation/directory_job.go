@@ -15,7 +15,7 @@ import (
 )
 
 // directoryDue returns a directory's next action and when it is due.
-func (e *Engine) directoryDue(name string, now time.Time) (account.Action, time.Time) {
+func (e *Engine) directoryDue(name string, now time.Time) (account.SweepAction, time.Time) {
 	action, due := e.directoryDueWithoutRetry(name, now)
 	if retry, _ := e.directories.nextRetry(name, now); !retry.IsZero() && (due.IsZero() || retry.Before(due)) {
 		return account.ActionCheck, retry
@@ -26,7 +26,7 @@ func (e *Engine) directoryDue(name string, now time.Time) (account.Action, time.
 // directoryDueWithoutRetry returns a directory's next routine action and when it is due, ignoring the retry of an unreachable directory. A
 // directory for an identity domain is checked only after a failed login, or if a signer uses the directory to renew certificates. Otherwise
 // the checks of its integrations are enough, because they use the directory's login.
-func (e *Engine) directoryDueWithoutRetry(name string, now time.Time) (account.Action, time.Time) {
+func (e *Engine) directoryDueWithoutRetry(name string, now time.Time) (account.SweepAction, time.Time) {
 	known, found := e.cache.Directory(name)
 	if !found {
 		return account.ActionSkip, time.Time{}
@@ -47,10 +47,10 @@ func (e *Engine) directoryDueWithoutRetry(name string, now time.Time) (account.A
 	return account.ActionCheck, account.NextOAuthClientCheckAt(known.Health, s.Ledger, s.Policy, known.Entry.Modified, now)
 }
 
-func (e *Engine) directoryTimes(name string, now time.Time) (sweep.JobTimes, bool) {
+func (e *Engine) directoryTimes(name string, now time.Time) (sweep.JobSchedule, bool) {
 	known, found := e.cache.Directory(name)
 	_, due := e.directoryDue(name, now)
-	return sweep.JobTimes{Host: known.Entry.URL, DueAt: due}, found
+	return sweep.JobSchedule{Host: known.Entry.URL, DueAt: due}, found
 }
 
 // sweepDirectory runs a directory's due check or rotation.
@@ -79,9 +79,9 @@ func (e *Engine) sweepDirectory(ctx context.Context, name string, result sweep.R
 	routine, routineDue := e.directoryDueWithoutRetry(name, clock.Now())
 	switch s := snapshot(); {
 	case routine == account.ActionCheck && isDue(routineDue, clock.Now()):
-		err = e.directories.checkClient(ctx, name)
+		err = e.directories.checkDirectorySecret(ctx, name)
 	case action == account.ActionCheck:
-		err = e.directories.retry(ctx, name)
+		err = e.directories.retryAndStoreHealth(ctx, name)
 	case s.Integration.Rotation.Phase != account.PhaseIdle:
 		_, err = e.rotator.Resume(ctx, owner, options)
 	case s.Refusal().Charged:

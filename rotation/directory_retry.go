@@ -27,13 +27,13 @@ func (c *DirectoryClient) nextRetry(name string, now time.Time) (at time.Time, o
 	return account.DirectoryRetry(known.Entry.ToAccount(name), known.Health, own.Ledger, own.Policy, now)
 }
 
-// retry looks up a user under the lockout guard or sends a ping, and stores the result as the directory's health.
-func (c *DirectoryClient) retry(ctx context.Context, name string) error {
+// retryAndStoreHealth looks up a user under the lockout guard or sends a ping, and stores the result as the directory's health.
+func (c *DirectoryClient) retryAndStoreHealth(ctx context.Context, name string) error {
 	ctx, cancel := c.detach(ctx)
 	defer cancel()
 
 	if _, onlyPing := c.nextRetry(name, clock.Now()); !onlyPing {
-		c.logInBy(ctx, name, lockout.ByRetry)
+		c.logInAndSaveHealth(ctx, name, lockout.ByRetry)
 		return nil
 	}
 

@@ -28,8 +28,8 @@ import (
 // LookupClient looks up users in directories.
 type LookupClient interface {
 	LookUp(ctx context.Context, directory oracle.Directory, username string) oracle.LookupResult
-	LookUpByToken(ctx context.Context, directory oracle.Directory, username string) (oracle.LookupResult, bool)
-	SearchByToken(ctx context.Context, directory oracle.Directory, usernames []string) (oracle.UserSearchResult, bool)
+	LookUpByCachedToken(ctx context.Context, directory oracle.Directory, username string) (oracle.LookupResult, bool)
+	SearchByCachedToken(ctx context.Context, directory oracle.Directory, usernames []string) (oracle.UserSearchResult, bool)
 	// ForgetToken discards the directory's cached token, so that the next LookUp has to log in.
 	ForgetToken(directory oracle.Directory)
 }
@@ -97,9 +97,9 @@ func (c *DirectoryClient) lookUp(ctx context.Context, i account.Integration) (ti
 		return timedLookup{}, err
 	}
 
-	look, hasToken := c.lookupClient.LookUpByToken(ctx, d.target, i.Username)
+	look, hasToken := c.lookupClient.LookUpByCachedToken(ctx, d.target, i.Username)
 	if !hasToken {
-		return c.lookUpInBackground(ctx, d, i)
+		return c.lookUpWithDetachedLogin(ctx, d, i)
 	}
 
 	at := clock.Now()
@@ -108,9 +108,9 @@ func (c *DirectoryClient) lookUp(ctx context.Context, i account.Integration) (ti
 	return timedLookup{look, at}, nil
 }
 
-// lookUpInBackground looks up an integration's user with a login of the directory. If ctx ends first, it returns an error,
+// lookUpWithDetachedLogin looks up an integration's user with a login of the directory. If ctx ends first, it returns an error,
 // but a login that has begun runs to its end. A canceled one would count as unanswered, and could put the directory on hold.
-func (c *DirectoryClient) lookUpInBackground(ctx context.Context, d loadedDirectory, i account.Integration) (timedLookup, error) {
+func (c *DirectoryClient) lookUpWithDetachedLogin(ctx context.Context, d loadedDirectory, i account.Integration) (timedLookup, error) {
 	type result struct {
 		look timedLookup
 		err  error
@@ -181,7 +181,7 @@ func (c *DirectoryClient) lookUpByLogin(
 			return oracle.SurveyResult{Login: look.Login, Cause: look.Answer}
 		})
 		switch {
-		case d.SecretNotYetStored:
+		case d.SecretBeingWritten:
 			attempt.Kind = writtenLogin
 		case by == lockout.ByOperator:
 			attempt.Kind = confirmedLogin
@@ -200,7 +200,7 @@ func (c *DirectoryClient) lookUpByLogin(
 // attempt returns the Attempt for a login with the directory's own secret. The login function sends the request.
 func (d loadedDirectory) attempt(login func(context.Context) oracle.SurveyResult) Attempt {
 	subject := lockout.Subject{IntegrationID: d.ID, LoginRevision: d.LoginRevision}
-	if d.SecretNotYetStored { // the secret being tested is not stored yet, so a refusal says nothing about the stored secret
+	if d.SecretBeingWritten { // the secret being tested is not stored yet, so a refusal says nothing about the stored secret
 		subject = lockout.Subject{}
 	}
 
@@ -219,11 +219,11 @@ func (d loadedDirectory) attempt(login func(context.Context) oracle.SurveyResult
 // LogIn logs in to an identity domain under the lockout guard, so that a token for its OAuth client is cached. It triggers
 // the login by looking up a user.
 func (c *DirectoryClient) LogIn(ctx context.Context, name string) oracle.Answer {
-	return c.logInBy(ctx, name, lockout.ByEngine)
+	return c.logInAndSaveHealth(ctx, name, lockout.ByEngine)
 }
 
-// logInBy looks up a directory's probe user if the guard allows the initiator a login, and stores the result as the directory's health.
-func (c *DirectoryClient) logInBy(ctx context.Context, name string, by lockout.Initiator) oracle.Answer {
+// logInAndSaveHealth looks up a directory's probe user if the guard allows the initiator a login, and stores the result as the directory's health.
+func (c *DirectoryClient) logInAndSaveHealth(ctx context.Context, name string, by lockout.Initiator) oracle.Answer {
 	notSent := func(detail string) oracle.Answer {
 		return oracle.Answer{Outcome: oracle.UnexpectedContent, Delivery: oracle.NotSent, Detail: detail}
 	}
@@ -266,8 +266,8 @@ func (c *DirectoryClient) Verify(
 	return look.LookupResult, decision, err
 }
 
-// checkClient checks the client secret of an identity domain's directory, and stores the result as its health.
-func (c *DirectoryClient) checkClient(ctx context.Context, name string) error {
+// checkDirectorySecret checks the client secret of an identity domain's directory, and stores the result as its health.
+func (c *DirectoryClient) checkDirectorySecret(ctx context.Context, name string) error {
 	ctx, cancel := c.detach(ctx)
 	defer cancel()
 
@@ -314,11 +314,11 @@ func (d loadedDirectory) permits(i account.Integration) error {
 	case d.Rotating:
 		return errDirectoryRotating
 	}
-	return d.Serves(i.Name, i.Username, i.ServerURL)
+	return d.CheckIntegrationAllowed(i.Name, i.Username, i.ServerURL)
 }
 
-// isNotPermitted reports whether err means that the directory is not permitted to manage the user. A retry would not help.
-func isNotPermitted(err error) bool {
+// isDirectoryScopeError reports whether err means that the directory is not permitted to manage the user. A retry would not help.
+func isDirectoryScopeError(err error) bool {
 	return errors.Is(err, account.ErrOwnUser) ||
 		errors.Is(err, account.ErrUserNotAllowed) ||
 		errors.Is(err, account.ErrHostNotServed) ||
@@ -329,12 +329,12 @@ func isNotPermitted(err error) bool {
 
 // saveHealth stores a directory's health. It only logs a storage error, because the caller can still use the lookup's result.
 func (c *DirectoryClient) saveHealth(ctx context.Context, d account.Directory, look oracle.LookupResult) {
-	c.saveHealthSince(ctx, d, look, clock.Now())
+	c.saveBackdatedHealth(ctx, d, look, clock.Now())
 }
 
-// saveHealthSince stores look as a directory's health, and records that lookups have had this result since the given time. It only logs a
+// saveBackdatedHealth stores look as a directory's health, and records that lookups have had this result since the given time. It only logs a
 // storage error.
-func (c *DirectoryClient) saveHealthSince(ctx context.Context, d account.Directory, look oracle.LookupResult, since time.Time) {
+func (c *DirectoryClient) saveBackdatedHealth(ctx context.Context, d account.Directory, look oracle.LookupResult, since time.Time) {
 	saveCtx, cancel := jobs.SaveContext(ctx) // ctx may have expired during the lookup
 	defer cancel()
 

@@ -39,19 +39,19 @@ type Vault interface {
 
 // Engine checks and rotates the credentials of one mount, on request and on schedule.
 type Engine struct {
-	vault        Vault
-	store        *store.Store
-	cache        *store.Cache
-	jobs         *jobs.Group
-	verifier     *Verifier
-	directories  *DirectoryClient
-	tokens       *tokens.Manager
-	surveyor     Surveyor
-	tokenChecker *tokenChecker
-	rotator      *Rotator
-	sweeper      *sweep.Sweeper
-	callLocks    keylock.Locks[string] // serializes the checks after clients' reports, and calls to Vault's rotation manager
-	close        func()
+	vault                 Vault
+	store                 *store.Store
+	cache                 *store.Cache
+	jobs                  *jobs.Group
+	verifier              *Verifier
+	directories           *DirectoryClient
+	tokens                *tokens.Manager
+	surveyor              Surveyor
+	tokenChecker          *tokenChecker
+	rotator               *Rotator
+	sweeper               *sweep.Sweeper
+	recheckAndPolicyLocks keylock.Locks[string] // serializes the checks after clients' reports, and calls to Vault's rotation manager
+	close                 func()
 
 	runningChecks runningChecks
 
@@ -61,8 +61,8 @@ type Engine struct {
 	scheduledCacheLoadCount int64 // the cache's load count when all entries were last scheduled
 }
 
-// A Mount holds the parts of one mount that Vault's paths call.
-type Mount struct {
+// A MountComponents holds the parts of one mount that Vault's paths call.
+type MountComponents struct {
 	Engine  *Engine
 	Store   *store.Store
 	Writer  *Writer
@@ -70,8 +70,8 @@ type Mount struct {
 	Sweeper *sweep.Sweeper
 }
 
-// NewMount returns a Mount that is idle until its Engine is started. If client or jitter is nil, it uses a real client or random jitter.
-func NewMount(vault Vault, storage logical.Storage, client Oracle, jitter func() float64) Mount {
+// NewMount returns a MountComponents that is idle until its Engine is started. If client or jitter is nil, it uses a real client or random jitter.
+func NewMount(vault Vault, storage logical.Storage, client Oracle, jitter func() float64) MountComponents {
 	e := &Engine{vault: vault, jobs: jobs.NewGroup(), close: func() {}, directoriesChanged: make(chan struct{}, 1)}
 	if jitter == nil {
 		jitter = randomJitter
@@ -99,16 +99,16 @@ func NewMount(vault Vault, storage logical.Storage, client Oracle, jitter func()
 	e.directories = NewDirectoryClient(e.store, client, e.verifier, e.jobs.LoginContext, logError)
 	e.tokens = tokens.NewManager(vault, e.store, e.jobs, client, e.directories)
 	e.surveyor = client
-	e.rotator = NewRotator(e.store, e.verifier, e.surveyor, e.directories, client, &passwordSource{vault, e.cache, jitter})
+	e.rotator = NewRotator(e.store, e.verifier, e.surveyor, e.directories, client, &passwordGenerator{vault, e.cache, jitter})
 
-	shared := services{vault, e.store, e.cache, e.jobs, client, e.verifier, e.directories, e.tokens}
+	shared := dependencies{vault, e.store, e.cache, e.jobs, client, e.verifier, e.directories, e.tokens}
 	e.tokenChecker = &tokenChecker{shared}
-	writer := &Writer{services: shared, tokenChecker: e.tokenChecker}
-	return Mount{Engine: e, Store: e.store, Writer: writer, Tokens: e.tokens, Sweeper: sweeper}
+	writer := &Writer{dependencies: shared, tokenChecker: e.tokenChecker}
+	return MountComponents{Engine: e, Store: e.store, Writer: writer, Tokens: e.tokens, Sweeper: sweeper}
 }
 
-// services holds the lower layers that Writer and tokenChecker call.
-type services struct {
+// dependencies holds the lower layers that Writer and tokenChecker call.
+type dependencies struct {
 	vault       Vault
 	store       *store.Store
 	cache       *store.Cache
@@ -126,8 +126,8 @@ func (e *Engine) Start(ctx context.Context, _ *logical.InitializationRequest) er
 		return nil
 	}
 
-	e.jobs.Loop(ctx, e.store.StartCachingPasswords, func(running, work context.Context) {
-		if !e.loadForSweep(running) {
+	e.jobs.StartMainLoopOnce(ctx, e.store.StartCachingPasswords, func(running, work context.Context) {
+		if !e.loadAndScheduleEntries(running) {
 			return
 		}
 
@@ -135,13 +135,13 @@ func (e *Engine) Start(ctx context.Context, _ *logical.InitializationRequest) er
 		var loops sync.WaitGroup
 		loops.Go(func() {
 			for e.store.WaitForInvalidation(running) {
-				e.loadForSweep(running)
+				e.loadAndScheduleEntries(running)
 				signal(e.directoriesChanged)
 			}
 		})
-		loops.Go(func() { e.store.RereadFailedWrites(running) })
-		loops.Go(func() { e.store.ProbeStorage(running) })
-		loops.Go(func() { e.pruneAudit(running) })
+		loops.Go(func() { e.store.RereadFailedWritesLoop(running) })
+		loops.Go(func() { e.store.RunStorageProbeLoop(running) })
+		loops.Go(func() { e.runAuditPruneLoop(running) })
 		loops.Go(func() { e.watchDomains(running) })
 
 		e.sweeper.Run(running, work)
@@ -150,8 +150,8 @@ func (e *Engine) Start(ctx context.Context, _ *logical.InitializationRequest) er
 	return nil
 }
 
-// pruneAudit deletes old audit events daily until ctx ends. It waits an hour first, so that it does not slow the start.
-func (e *Engine) pruneAudit(ctx context.Context) {
+// runAuditPruneLoop deletes old audit events daily until ctx ends. It waits an hour first, so that it does not slow the start.
+func (e *Engine) runAuditPruneLoop(ctx context.Context) {
 	for delay := time.Hour; jobs.Sleep(ctx, delay); delay = account.Day {
 		if err := e.store.PruneAudit(ctx); err != nil {
 			e.vault.Logger().Warn("failed to delete old audit events", "error", err)
@@ -233,9 +233,9 @@ func (e *Engine) runDetached(ctx context.Context, logKey, name string, work func
 	}
 }
 
-// WithPolicyLock passes the latest version of the named policy to the callback. Calls with the same key run one at a time.
-func (e *Engine) WithPolicyLock(ctx context.Context, key, name string, do func(account.Policy) error) error {
-	unlock, err := e.callLocks.Lock(ctx, key)
+// RunSerializedWithPolicy passes the latest version of the named policy to the callback. Calls with the same key run one at a time.
+func (e *Engine) RunSerializedWithPolicy(ctx context.Context, key, name string, do func(account.Policy) error) error {
+	unlock, err := e.recheckAndPolicyLocks.Lock(ctx, key)
 	if err != nil {
 		return err
 	}

@@ -13,8 +13,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// passwordSource implements PasswordSource with Vault's password policies and the built-in generator.
-type passwordSource struct {
+// passwordGenerator implements PasswordGenerator with Vault's password policies and the built-in generator.
+type passwordGenerator struct {
 	vault  Vault
 	cache  *store.Cache
 	jitter func() float64
@@ -22,7 +22,7 @@ type passwordSource struct {
 
 // Generate generates a password with the configured Vault password policy, or else with the built-in generator. If wide is set, the
 // built-in generator uses all its special characters instead of only "-._", which Oracle's rules may not count as special.
-func (p *passwordSource) Generate(ctx context.Context, cred account.Credential, username string, wide bool) (secret.Value, error) {
+func (p *passwordGenerator) Generate(ctx context.Context, cred account.Credential, username string, wide bool) (secret.Value, error) {
 	rules := p.passwordRules(cred, username)
 	policy := cred.Policy.PasswordPolicy
 	if policy == "" {
@@ -47,7 +47,7 @@ func (p *passwordSource) Generate(ctx context.Context, cred account.Credential, 
 }
 
 // passwordRules returns the rules for a new password: the policy's password length, and the identity domain's last known rules.
-func (p *passwordSource) passwordRules(cred account.Credential, username string) passwordgen.Rules {
+func (p *passwordGenerator) passwordRules(cred account.Credential, username string) passwordgen.Rules {
 	rules := passwordgen.Rules{Length: cred.Policy.PasswordLength, Username: username}
 	d := cred.PasswordRules
 	if d == nil {
@@ -70,9 +70,9 @@ func (p *passwordSource) passwordRules(cred account.Credential, username string)
 	rules.MinUnique = d.MinUnique
 	rules.MaxRepeated = d.MaxRepeated
 	rules.StartsWithLetter = d.StartsWithLetter
-	rules.Allowed = d.Allowed
-	rules.Forbidden = d.Forbidden
-	rules.Required = d.Required
+	rules.Allowed = d.AllowedChars
+	rules.Forbidden = d.ForbiddenChars
+	rules.Required = d.RequiredChars
 	if d.MinNew > 0 {
 		rules.MinNew = d.MinNew
 		rules.Previous = cred.StoredPassword(username)
@@ -81,8 +81,8 @@ func (p *passwordSource) passwordRules(cred account.Credential, username string)
 	return rules
 }
 
-// Jitter returns a factor for the delay before a retry. It implements PasswordSource.
-func (p *passwordSource) Jitter() float64 { return p.jitter() }
+// RetryDelayFactor returns a factor for the delay before a retry. It implements PasswordGenerator.
+func (p *passwordGenerator) RetryDelayFactor() float64 { return p.jitter() }
 
 func randomJitter() float64 {
 	//nolint:gosec // G404: it spreads retries and keeps no secret

@@ -21,8 +21,8 @@ import (
 
 // ResetOptions configure ResetUnheldPasswords.
 type ResetOptions struct {
-	Before time.Time // a user whose password was invalidated, with proof, since this time is not reset again
-	Force  bool      // reset the integration's own user even if an operator has told the engine to forget it
+	SkipIfResetSince     time.Time // a user whose password was invalidated, with proof, since this time is not reset again
+	IncludeForgottenUser bool      // reset the integration's own user even if an operator has told the engine to forget it
 }
 
 // CheckPasswordResettable returns an error if the integration's own user cannot be reset.
@@ -38,8 +38,8 @@ func (e *Engine) CheckPasswordResettable(name string) error {
 	case s.Integration.Directory == "":
 		return usererror.BadRequest("invalidate needs a directory: add one with `vault patch MOUNT/integrations/%s directory=DIRECTORY`, "+
 			"or omit invalidate and reset the password in Fusion", name)
-	case s.Integration.DirectoryForbids() != nil:
-		return usererror.New(usererror.NotPermitted, "directory: %v", s.Integration.DirectoryForbids())
+	case s.Integration.DirectoryPermissionError() != nil:
+		return usererror.New(usererror.NotPermitted, "directory: %v", s.Integration.DirectoryPermissionError())
 	case s.Integration.Rotation.UserSharedWithDirectory:
 		return usererror.New(usererror.InUse, "a directory logs in with this user's password: give it another user first")
 	}
@@ -51,14 +51,14 @@ func (e *Engine) CheckPasswordResettable(name string) error {
 func (e *Engine) PlanPasswordResets(name string, entry store.IntegrationEntry, o ResetOptions) []account.UserResetReport {
 	var resets []account.UserResetReport
 	for _, target := range e.resetTargets(name, entry, o) {
-		resets = append(resets, target.PlanReset(o.Before))
+		resets = append(resets, target.PlanReset(o.SkipIfResetSince))
 	}
 	return resets
 }
 
 func (e *Engine) resetTargets(name string, entry store.IntegrationEntry, o ResetOptions) []account.ResetTarget {
-	entry.UserForgottenByOperator = entry.UserForgottenByOperator && !o.Force
-	return e.cache.ListResetTargets(name, entry)
+	entry.PasswordResetWaived = entry.PasswordResetWaived && !o.IncludeForgottenUser
+	return e.cache.ListPasswordResetTargets(name, entry)
 }
 
 // LookUpResetUsers asks the identity domain about each user that ResetUnheldPasswords would skip as already invalidated. If the domain
@@ -68,7 +68,7 @@ func (e *Engine) LookUpResetUsers(ctx context.Context, name string, o ResetOptio
 	policy, _ := e.cache.Policy(entry.Policy)
 	for _, target := range e.resetTargets(name, entry, o) {
 		integration := target.Integration
-		if integration.DirectoryKind != oracle.IdentityDomain || target.PlanReset(o.Before).Result != account.ResetAlreadyInvalidated {
+		if integration.DirectoryKind != oracle.IdentityDomain || target.PlanReset(o.SkipIfResetSince).Result != account.ResetAlreadyInvalidated {
 			continue
 		}
 
@@ -126,7 +126,7 @@ func (e *Engine) resetUsers(ctx context.Context, name string, o ResetOptions) ([
 		if planned.Result == account.ResetWouldInvalidate {
 			// Each goroutine needs its own copy of the Vault storage index in ctx, which the SDK updates without a lock.
 			userCtx, _ := jobs.WithStorageIndexCopy(ctx)
-			running.Go(func() { resets[i], errs[i] = e.resetUser(userCtx, name, planned.Username, o) })
+			running.Go(func() { resets[i], errs[i] = e.resetToUnknownPassword(userCtx, name, planned.Username, o) })
 		}
 	}
 	running.Wait()
@@ -137,16 +137,16 @@ func (e *Engine) resetUsers(ctx context.Context, name string, o ResetOptions) ([
 	// An integration with only tokens is marked as invalidated once all of its users are. A reset may have cleared OldPasswordsInvalidated,
 	// so read that field from the entry as it is after the resets.
 	after, _ := e.cache.EntryOf(name)
-	if before.InvalidationCoversOwnUser() && !after.OldPasswordsInvalidated && account.AllInvalidated(resets) {
-		err = e.store.MarkInvalidated(ctx, name, before)
+	if before.PasswordResetCoversOwnUser() && !after.OldPasswordsInvalidated && account.AllInvalidated(resets) {
+		err = e.store.MarkOldPasswordsInvalidated(ctx, name, before)
 	}
 	return resets, err
 }
 
-// resetUser resets one user's password. It holds the account's lock, so no write can verify a password for that user in the meantime. A
+// resetToUnknownPassword resets one user's password. It holds the account's lock, so no write can verify a password for that user in the meantime. A
 // write that has already verified one cannot store an outdated password either. If it writes another entry, it has claimed the account,
 // which is then not reset. If it writes this entry, it fails with a conflict.
-func (e *Engine) resetUser(ctx context.Context, name, username string, o ResetOptions) (account.UserResetReport, error) {
+func (e *Engine) resetToUnknownPassword(ctx context.Context, name, username string, o ResetOptions) (account.UserResetReport, error) {
 	cached, _ := e.cache.EntryOf(name)
 	unlock, err := e.verifier.LockAccountMutex(ctx, account.IDOf(username, cached.ServerURL))
 	if err != nil {
@@ -165,12 +165,12 @@ func (e *Engine) resetUser(ctx context.Context, name, username string, o ResetOp
 	if i < 0 || entry.ServerURL != cached.ServerURL {
 		return account.UserResetReport{}, store.ErrConcurrentChange
 	}
-	if reset := targets[i].PlanReset(o.Before); reset.Result != account.ResetWouldInvalidate {
+	if reset := targets[i].PlanReset(o.SkipIfResetSince); reset.Result != account.ResetWouldInvalidate {
 		return reset, nil
 	}
 
 	// Record the request first, so that the audit record has it even if this process dies during the reset.
-	step := account.Invalidation{Time: clock.Now().UTC(), Result: account.ResultRequested}
+	step := account.InvalidationAttempt{BeganAt: clock.Now().UTC(), Result: account.ResultRequested}
 	if err := e.store.SaveInvalidation(ctx, name, entry, username, step, account.NoFailure); err != nil {
 		return account.UserResetReport{}, err
 	}

@@ -83,20 +83,20 @@ func (v *Verifier) RecordUnverifiedPassword(ctx context.Context, user account.ID
 // RecordCountReset records an operator's statement that Oracle has reset a user's count of failed logins.
 func (v *Verifier) RecordCountReset(ctx context.Context, user account.ID, policy account.Policy) error {
 	return v.lockAndUpdateLedger(ctx, user, func(l lockout.Ledger) lockout.Ledger {
-		v.outageRecoveries.noteRejections(user, l)
+		v.outageEndDetector.noteRefusalOnset(user, l)
 
 		v.mu.Lock()
 		defer v.mu.Unlock()
-		v.resets[user] = clock.Now()
-		return l.AfterCountReset(policy.Limits, v.resets[user])
+		v.countResetTimes[user] = clock.Now()
+		return l.AfterCountReset(policy.Limits, v.countResetTimes[user])
 	})
 }
 
-// resetSince reports whether an operator has confirmed a reset of the user's count to this process after the given time.
-func (v *Verifier) resetSince(user account.ID, at time.Time) bool {
+// countResetSince reports whether an operator has confirmed a reset of the user's count to this process after the given time.
+func (v *Verifier) countResetSince(user account.ID, at time.Time) bool {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	return v.resets[user].After(at)
+	return v.countResetTimes[user].After(at)
 }
 
 // DeleteLedgerIfEmpty deletes a user's ledger, unless it lists a login that Oracle may still count towards a lockout.

@@ -31,19 +31,19 @@ type Verifier struct {
 	store  *store.Store
 	locks  keylock.Locks[account.ID]
 
-	outageRecoveries outageRecoveries
+	outageEndDetector outageEndDetector
 
-	mu     sync.Mutex
-	resets map[account.ID]time.Time // when an operator last confirmed that Oracle counts from 0
+	mu              sync.Mutex
+	countResetTimes map[account.ID]time.Time // when an operator last confirmed that Oracle counts from 0
 }
 
 // NewVerifier returns a Verifier.
 func NewVerifier(pinger Pinger, s *store.Store) *Verifier {
 	return &Verifier{
-		pinger:           pinger,
-		store:            s,
-		outageRecoveries: outageRecoveries{cache: s.Cache(), byPod: map[string]map[account.ID]account.RefusalRecovery{}},
-		resets:           map[account.ID]time.Time{},
+		pinger:            pinger,
+		store:             s,
+		outageEndDetector: outageEndDetector{cache: s.Cache(), byPod: map[string]map[account.ID]account.RefusalRecovery{}},
+		countResetTimes:   map[account.ID]time.Time{},
 	}
 }
 
@@ -99,10 +99,10 @@ func (v *Verifier) verifyWithLockHeld(ctx context.Context, user account.ID, by l
 	switch {
 	case !a.Release:
 		return v.lookUpAndLogIn(ctx, user, by, a, stored)
-	case !stored.LastAttemptByReaderReports():
+	case !stored.ReaderFailuresRiskLock():
 		return v.lookUpAndLogIn(ctx, user, lockout.ByRelease, a, stored)
 	}
-	return v.outageRecoveries.testLastAttempt(ctx, user, func(by lockout.Initiator) (account.Verification, error) {
+	return v.outageEndDetector.releaseAtLastAttempt(ctx, user, func(by lockout.Initiator) (account.Verification, error) {
 		return v.lookUpAndLogIn(ctx, user, by, a, stored)
 	})
 }
@@ -149,7 +149,7 @@ func (v *Verifier) lookUpAndLogIn(
 
 	// Comparing the user's status before and after the login shows whether the directory counts this user's logins.
 	bothAnswered := result.DirectoryAnswered && result.Findings.Cause.Delivery == oracle.Answered
-	if bothAnswered && result.Ledger.NeedsSecondLookup() {
+	if bothAnswered && result.Ledger.NeedsLookupAfterLogin() {
 		v.lookUpAfterLogin(ctx, user, a, &result, func(l lockout.Ledger, statusAfter oracle.UserStatus) lockout.Ledger {
 			if !hasStatusBefore {
 				return l
@@ -170,7 +170,7 @@ func (a Attempt) allow(ctx context.Context, ledger lockout.Ledger, by lockout.In
 	refusedUntil, refusedRecently := ledger.RecentlyRejected(a.Fingerprint, a.Policy.Limits, now)
 	replacedAt, replaced := ledger.ReplacedByRotation(a.Fingerprint)
 	// The directory's last answer may be outdated, and a dry run cannot ask again. So a dry run predicts no refusal.
-	refusalExpected := !a.DryRun && ledger.PredictsRefusal()
+	refusalExpected := !a.DryRun && ledger.DirectoryPredictsRefusal()
 	switch {
 	case rules.skipRejected && refusedRecently:
 		return lockout.Decision{Denial: lockout.DenyPasswordRefused, Until: refusedUntil}
@@ -178,7 +178,7 @@ func (a Attempt) allow(ctx context.Context, ledger lockout.Ledger, by lockout.In
 		return lockout.Decision{Denial: lockout.DenyAccountUnable}
 	case rules.skipJustReplaced && ledger.JustReplaced(a.Fingerprint, now):
 		return lockout.Decision{Denial: lockout.DenyInFlight, Until: now.Add(time.Second)}
-	case rules.skipReplaced && replaced:
+	case rules.skipReplacedByRotation && replaced:
 		return lockout.Decision{Denial: lockout.DenyPasswordReplaced, PasswordReplacedAt: replacedAt}
 	}
 
@@ -209,12 +209,12 @@ func (v *Verifier) login(ctx context.Context, user account.ID, a Attempt, verifi
 		By:               verification.Decision.ChargeTo,
 		IsPasswordChange: a.Kind.rules().changesPassword,
 		Time:             clock.Now(),
-		Deadline:         clock.Wall(deadline),
+		SendDeadline:     clock.Wall(deadline),
 	}
 	if err := v.store.StoreLedger(ctx, user, verification.Ledger.WithCharge(charge)); err != nil {
 		return fmt.Errorf("charge the login before it is sent: %w", err)
 	}
-	if err := a.beforeSend(ctx); err != nil { // nothing was sent, so refund the charge
+	if err := a.takePermitAndRunHook(ctx); err != nil { // nothing was sent, so refund the charge
 		_, storeErr := v.storeOutcome(ctx, user, a, charge, oracle.SurveyResult{Login: oracle.LoginUnproved}, false)
 		return cmp.Or(storeErr, err)
 	}
@@ -234,7 +234,7 @@ func (v *Verifier) login(ctx context.Context, user account.ID, a Attempt, verifi
 	return err
 }
 
-func (a Attempt) beforeSend(ctx context.Context) error {
+func (a Attempt) takePermitAndRunHook(ctx context.Context) error {
 	if err := a.takePermit(ctx); err != nil {
 		return err
 	}
@@ -297,14 +297,14 @@ func (v *Verifier) storeOutcome(
 		ledger = ledger.WithUnlockDelayAfterRefusal(stored, a.Policy.Limits, rules.isRelease, now)
 	case f.Login == oracle.LoginAccepted && !overtaken:
 		ledger = ledger.WithAcceptedPassword(a.Fingerprint, rules.mayBeRotationPassword, now)
-		ledger = ledger.WithPasswordDate(withoutOtherDirectories)
-		v.outageRecoveries.noteAccepted(user, stored, a.Subject, now)
+		ledger = ledger.WithAcceptedPasswordDate(withoutOtherDirectories)
+		v.outageEndDetector.noteAccepted(user, stored, a.Subject, now)
 	}
 
 	if err := v.store.StoreLedger(saveCtx, user, ledger); err != nil {
 		return lockout.Ledger{}, fmt.Errorf("store the login's outcome: %w", err)
 	}
-	v.outageRecoveries.noteRejections(user, ledger)
+	v.outageEndDetector.noteRefusalOnset(user, ledger)
 	return ledger, nil
 }
 
@@ -376,7 +376,7 @@ func (v *Verifier) VerifyToken(
 		Token:         true,
 		By:            by,
 		Time:          now,
-		Deadline:      clock.Wall(deadline),
+		SendDeadline:  clock.Wall(deadline),
 	}
 	if err := v.store.StoreLedger(ctx, user, ledger.WithCharge(charge)); err != nil {
 		return oracle.SurveyResult{}, lockout.Decision{}, fmt.Errorf("charge the token before it is sent: %w", err)
@@ -387,7 +387,7 @@ func (v *Verifier) VerifyToken(
 	defer cancel()
 
 	err = v.updateLedgerWithLockHeld(saveCtx, user, func(l lockout.Ledger) lockout.Ledger {
-		if a.Uncounted && findings.Login == oracle.LoginRefused {
+		if a.SkipChargeIfRefused && findings.Login == oracle.LoginRefused {
 			return l.WithoutCharge(charge.ID)
 		}
 		return l.WithTokenOutcome(charge, findings.Login, clock.Now())

@@ -23,19 +23,21 @@ const (
 	recoveryTime = 2 * time.Minute
 )
 
-// pace spaces the lookups at one identity domain. A 429 pauses them and halves their rate.
-type pace struct {
+// lookupPacer spaces the lookups at one identity domain. A 429 pauses them and halves their rate.
+type lookupPacer struct {
 	limiter *rate.Limiter
 
-	mu       sync.Mutex
-	slowdown int       // the divisor of lookupsPerSecond
-	changed  time.Time // when the slowdown last changed or, after a 429, when the pause ends
+	mu              sync.Mutex
+	rateDivisor     int       // the divisor of lookupsPerSecond
+	rateEffectiveAt time.Time // when the slowdown last changed or, after a 429, when the pause ends
 }
 
-func newPace() *pace { return &pace{limiter: rate.NewLimiter(lookupsPerSecond, 1), slowdown: 1} }
+func newLookupPacer() *lookupPacer {
+	return &lookupPacer{limiter: rate.NewLimiter(lookupsPerSecond, 1), rateDivisor: 1}
+}
 
 // wait blocks until a request may be sent. It returns false if ctx ends first.
-func (p *pace) wait(ctx context.Context) bool {
+func (p *lookupPacer) wait(ctx context.Context) bool {
 	for p.limiter.Wait(ctx) == nil {
 		pause := p.remainingPause(clock.Monotonic())
 		if pause <= 0 {
@@ -47,35 +49,35 @@ func (p *pace) wait(ctx context.Context) bool {
 }
 
 // remainingPause returns how long requests must still wait after a 429. It doubles the pace for each recoveryTime without one.
-func (p *pace) remainingPause(now time.Time) time.Duration {
+func (p *lookupPacer) remainingPause(now time.Time) time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for p.slowdown > 1 && now.Sub(p.changed) >= recoveryTime {
-		p.set(p.slowdown/2, p.changed.Add(recoveryTime))
+	for p.rateDivisor > 1 && now.Sub(p.rateEffectiveAt) >= recoveryTime {
+		p.set(p.rateDivisor/2, p.rateEffectiveAt.Add(recoveryTime))
 	}
-	return p.changed.Sub(now)
+	return p.rateEffectiveAt.Sub(now)
 }
 
 // slowDown pauses the lookups and halves their rate, after a 429 to a request that was sent at the given time. It ignores a request sent
 // before the last pause ended or the rate last changed, so that the 429s of concurrent requests count once.
-func (p *pace) slowDown(sent time.Time, retryAfter time.Duration) {
+func (p *lookupPacer) slowDown(sent time.Time, retryAfter time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if !sent.Before(p.changed) {
-		slowdown := min(2*p.slowdown, maxSlowdown)
+	if !sent.Before(p.rateEffectiveAt) {
+		slowdown := min(2*p.rateDivisor, maxSlowdown)
 		p.set(slowdown, clock.Monotonic().Add(max(retryAfter, time.Duration(slowdown)*throttleWait)))
 	}
 }
 
-func (p *pace) set(slowdown int, from time.Time) {
-	p.slowdown = slowdown
-	p.changed = from
+func (p *lookupPacer) set(slowdown int, from time.Time) {
+	p.rateDivisor = slowdown
+	p.rateEffectiveAt = from
 	p.limiter.SetLimit(lookupsPerSecond / rate.Limit(slowdown))
 }
 
 // reserveAndWait charges the rate limiter for requests that a check will send to the same domain, and blocks until the limiter would have
 // allowed them all.
-func (p *pace) reserveAndWait(ctx context.Context, requests int) {
+func (p *lookupPacer) reserveAndWait(ctx context.Context, requests int) {
 	for range requests - 1 {
 		p.limiter.Reserve()
 	}

@@ -32,16 +32,16 @@ const (
 // lookupRound is one pass over the accounts of an identity domain.
 type lookupRound struct {
 	*domainWatch
-	// engineStartedAt is set only for the round after the engine's start, when the stored data may come from a restored snapshot. That
+	// engineStartIfFirstRound is set only for the round after the engine's start, when the stored data may come from a restored snapshot. That
 	// round skips an account that a check has looked up since the start. Other rounds skip no account for that reason, because a lock just
 	// after the check would then go unnoticed for a further period.
-	engineStartedAt  time.Time
-	beganAt, endedAt time.Time
-	oneByOne         atomic.Bool // the domain answers for one name, but a search for several does not work
+	engineStartIfFirstRound time.Time
+	beganAt, endedAt        time.Time
+	oneByOne                atomic.Bool // the domain answers for one name, but a search for several does not work
 
-	directoryLoginDone map[string]chan struct{} // by directory, for those that have used their one login; closed when it has ended
-	unanswered         map[string]bool          // the integrations for which the domain did not answer
-	results            map[string]pollResult    // by directory: its first answer in this round, or else its last failure
+	directoryLoginDone     map[string]chan struct{} // by directory, for those that have used their one login; closed when it has ended
+	unansweredIntegrations map[string]bool          // the integrations for which the domain did not answer
+	resultsByDirectory     map[string]pollResult    // by directory: its first answer in this round, or else its last failure
 }
 
 // A batch holds the accounts of one search. They have the same directory.
@@ -58,12 +58,12 @@ func (b batch) usernames() []string {
 // runRound looks up the accounts of the named integrations, and returns the finished round.
 func (w *domainWatch) runRound(ctx context.Context, names []string, started time.Time) *lookupRound {
 	r := &lookupRound{
-		domainWatch:        w,
-		engineStartedAt:    started,
-		beganAt:            clock.Monotonic(),
-		directoryLoginDone: map[string]chan struct{}{},
-		unanswered:         map[string]bool{},
-		results:            map[string]pollResult{},
+		domainWatch:             w,
+		engineStartIfFirstRound: started,
+		beganAt:                 clock.Monotonic(),
+		directoryLoginDone:      map[string]chan struct{}{},
+		unansweredIntegrations:  map[string]bool{},
+		resultsByDirectory:      map[string]pollResult{},
 	}
 
 	var group errgroup.Group
@@ -90,7 +90,7 @@ func (r *lookupRound) batches(names []string) iter.Seq[batch] {
 		for _, name := range names {
 			// The round after the engine's start skips an account that a check has looked up since the start. Other rounds pass the current
 			// time, and so skip no account for that reason.
-			skipIfLookedUpSince := cmp.Or(r.engineStartedAt, clock.Now())
+			skipIfLookedUpSince := cmp.Or(r.engineStartIfFirstRound, clock.Now())
 			for _, snapshot := range r.accountsToLookUp(name, skipIfLookedUpSince) {
 				user := snapshot.Integration
 				b := unsent[user.Directory]
@@ -118,7 +118,7 @@ func (r *lookupRound) accountsToLookUp(name string, since time.Time) []account.S
 	settings := r.engine.cache.Config()
 	s, found := r.engine.cache.Snapshot(name)
 	// A lookup_period of 0 turns off the periodic rounds, but not the round after the engine's start.
-	turnedOff := settings.DisableSweep || (settings.LookupEvery() == 0 && r.engineStartedAt.IsZero())
+	turnedOff := settings.DisableSweep || (settings.LookupEvery() == 0 && r.engineStartIfFirstRound.IsZero())
 	if !found || turnedOff {
 		return nil
 	}
@@ -187,7 +187,7 @@ func (r *lookupRound) searchAndScheduleChecks(ctx context.Context, b batch) orac
 		return search.UserSearchResult
 	}
 
-	since := cmp.Or(r.engineStartedAt, search.sent)
+	since := cmp.Or(r.engineStartIfFirstRound, search.sent)
 	for n, i := range b {
 		status := search.Users[n]
 		if status.Found == oracle.NotKnown {
@@ -210,7 +210,7 @@ func (r *lookupRound) searchAndScheduleChecks(ctx context.Context, b batch) orac
 // scheduleCheckIfChanged makes a check due if status shows a new change, and reports whether it did.
 func (r *lookupRound) scheduleCheckIfChanged(ctx context.Context, s account.Snapshot, status oracle.UserStatus) bool {
 	i := s.Integration
-	change, isNew := r.newChange(s, status)
+	change, isNew := r.noteChangeSinceCheck(s, status)
 	if !isNew {
 		return false
 	}
@@ -222,18 +222,18 @@ func (r *lookupRound) scheduleCheckIfChanged(ctx context.Context, s account.Snap
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.lastTriggeringChanges[i.Account()] = change
-	if change.OnlyFailures() {
+	if change.OnlyMoreFailedLogins() {
 		r.failedLoginCheckAt[i.Name] = clock.Monotonic()
 	}
 	return true
 }
 
-// newChange returns how status differs from what the account's last check found, and reports whether that should make a check due. A check
+// noteChangeSinceCheck returns how status differs from what the account's last check found, and reports whether that should make a check due. A check
 // normally stores the new status, which removes the difference. A check that skips the account, as one of only the token does, leaves the
 // difference, so the same change makes a check due only once.
-func (r *lookupRound) newChange(s account.Snapshot, status oracle.UserStatus) (change account.LookupChange, isNew bool) {
+func (r *lookupRound) noteChangeSinceCheck(s account.Snapshot, status oracle.UserStatus) (change account.LookupChange, isNew bool) {
 	i := s.Integration
-	change, changed := s.ChangeSinceCheck(status, !r.engineStartedAt.IsZero())
+	change, changed := s.ChangeSinceCheck(status, !r.engineStartIfFirstRound.IsZero())
 
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -243,7 +243,7 @@ func (r *lookupRound) newChange(s account.Snapshot, status oracle.UserStatus) (c
 	}
 	last, triggered := r.lastTriggeringChanges[i.Account()]
 	repeated := triggered && last == change
-	tooSoon := change.OnlyFailures() && time.Since(r.failedLoginCheckAt[i.Name]) < failuresCheckGap
+	tooSoon := change.OnlyMoreFailedLogins() && time.Since(r.failedLoginCheckAt[i.Name]) < failuresCheckGap
 	return change, !repeated && !tooSoon
 }
 
@@ -251,6 +251,6 @@ func (r *lookupRound) noteUnanswered(accounts ...account.Integration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, i := range accounts {
-		r.unanswered[i.Name] = true
+		r.unansweredIntegrations[i.Name] = true
 	}
 }

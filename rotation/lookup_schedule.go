@@ -29,7 +29,7 @@ const (
 type domainWatch struct {
 	engine      *Engine
 	url         string
-	pace        *pace
+	pace        *lookupPacer
 	rescheduled chan struct{} // signals that lookup_period may have changed
 	stop        context.CancelFunc
 
@@ -42,7 +42,7 @@ func (e *Engine) newDomainWatch(url string, stop context.CancelFunc) *domainWatc
 	return &domainWatch{
 		engine:                e,
 		url:                   url,
-		pace:                  newPace(),
+		pace:                  newLookupPacer(),
 		rescheduled:           make(chan struct{}, 1),
 		stop:                  stop,
 		lastTriggeringChanges: map[account.ID]account.LookupChange{},
@@ -126,7 +126,7 @@ func (w *domainWatch) run(ctx context.Context, first []string) {
 	silentSince := last.saveHealth(ctx, nil)
 
 	// The first round is repeated for the integrations that got no answer, with a growing delay, even if lookup_period is 0.
-	unanswered := last.unanswered
+	unanswered := last.unansweredIntegrations
 	retryDelay := firstLookupRetry
 	retry := time.After(retryDelay)
 	for ctx.Err() == nil {
@@ -136,7 +136,7 @@ func (w *domainWatch) run(ctx context.Context, first []string) {
 			silentSince = last.saveHealth(ctx, silentSince)
 		case <-retry:
 			if len(unanswered) > 0 {
-				unanswered = w.runRound(ctx, slices.Sorted(maps.Keys(unanswered)), started).unanswered
+				unanswered = w.runRound(ctx, slices.Sorted(maps.Keys(unanswered)), started).unansweredIntegrations
 				retryDelay = min(2*retryDelay, maxLookupRetry)
 				retry = time.After(retryDelay)
 			}

@@ -19,18 +19,18 @@ const maxThrottled = 3
 // A pollResult is the result of a round's request to a directory.
 type pollResult struct {
 	directory account.Directory
-	look      oracle.LookupResult
+	lookup    oracle.LookupResult
 }
 
-// A sentSearch is the result of a search, with the time at which it was sent.
-type sentSearch struct {
+// A timedSearchResult is the result of a search, with the time at which it was sent.
+type timedSearchResult struct {
 	oracle.UserSearchResult
 	sent time.Time
 }
 
 // search asks the domain for the users of a batch. If the directory has no token, search first logs in to get one. If that yields no token,
 // as for a directory on hold, which may not log in, no search is sent and the result's Answer.Outcome is empty.
-func (r *lookupRound) search(ctx context.Context, b batch) sentSearch {
+func (r *lookupRound) search(ctx context.Context, b batch) timedSearchResult {
 	search, hasToken := r.pacedSearch(ctx, b)
 	if !hasToken {
 		r.logInToDirectoryOnce(ctx, b[0])
@@ -40,14 +40,14 @@ func (r *lookupRound) search(ctx context.Context, b batch) sentSearch {
 }
 
 // pacedSearch sends a search at the domain's pace, and tries again after a 429. It reports false if the directory must log in first.
-func (r *lookupRound) pacedSearch(ctx context.Context, b batch) (search sentSearch, hasToken bool) {
+func (r *lookupRound) pacedSearch(ctx context.Context, b batch) (search timedSearchResult, hasToken bool) {
 	for range maxThrottled {
 		if !r.pace.wait(ctx) {
 			return search, true
 		}
 
 		search.sent = clock.Monotonic()
-		search.UserSearchResult, hasToken = r.engine.directories.pollByToken(ctx, b)
+		search.UserSearchResult, hasToken = r.engine.directories.pollWithDirectoryToken(ctx, b)
 		r.noteResult(b[0], search.sent, oracle.LookupResult{Login: oracle.LoginUnproved, Answer: search.Answer})
 		if !search.Answer.Throttled() {
 			break
@@ -72,7 +72,7 @@ func (r *lookupRound) logInToDirectoryOnce(ctx context.Context, i account.Integr
 
 	defer close(ended)
 	sent := clock.Monotonic()
-	r.noteResult(i, sent, r.engine.directories.pollByLogin(ctx, i))
+	r.noteResult(i, sent, r.engine.directories.pollWithDirectoryLogin(ctx, i))
 }
 
 // noteResult records the result of a request to the account's directory, unless none was made. A 429 slows the domain's pace.
@@ -84,8 +84,8 @@ func (r *lookupRound) noteResult(i account.Integration, sent time.Time, look ora
 	directory, _ := r.engine.cache.Directory(i.Directory)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if look.Answer.Outcome != "" && !r.results[i.Directory].look.Answered() {
-		r.results[i.Directory] = pollResult{directory.Entry.ToAccount(i.Directory), look}
+	if look.Answer.Outcome != "" && !r.resultsByDirectory[i.Directory].lookup.Answered() {
+		r.resultsByDirectory[i.Directory] = pollResult{directory.Entry.ToAccount(i.Directory), look}
 	}
 }
 
@@ -94,29 +94,29 @@ func (r *lookupRound) noteResult(i account.Integration, sent time.Time, look ora
 // previous round, and saveHealth returns them as of this round.
 func (r *lookupRound) saveHealth(ctx context.Context, silentSince map[string]time.Time) map[string]time.Time {
 	stillSilent := map[string]time.Time{}
-	for name, result := range r.results {
+	for name, result := range r.resultsByDirectory {
 		since, wasSilent := silentSince[name]
 		if !wasSilent {
 			since = r.endedAt
 		}
-		if !result.look.Answered() {
+		if !result.lookup.Answered() {
 			stillSilent[name] = since
 		}
 
 		switch silence := (account.FailureSeries{First: since, Last: r.endedAt}); {
 		case ctx.Err() != nil:
-		case wasSilent && result.look.Answered():
-			r.engine.directories.saveHealth(ctx, result.directory, result.look)
+		case wasSilent && result.lookup.Answered():
+			r.engine.directories.saveHealth(ctx, result.directory, result.lookup)
 		case silence.IsLasting():
-			r.engine.directories.saveHealthSince(ctx, result.directory, result.look, clock.Wall(since))
+			r.engine.directories.saveBackdatedHealth(ctx, result.directory, result.lookup, clock.Wall(since))
 		}
 	}
 	return stillSilent
 }
 
-// pollByToken searches for the users of a batch, unless the directory may no longer look up one of them. It reports false if the
+// pollWithDirectoryToken searches for the users of a batch, unless the directory may no longer look up one of them. It reports false if the
 // directory must log in first.
-func (c *DirectoryClient) pollByToken(ctx context.Context, b batch) (search oracle.UserSearchResult, hasToken bool) {
+func (c *DirectoryClient) pollWithDirectoryToken(ctx context.Context, b batch) (search oracle.UserSearchResult, hasToken bool) {
 	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()
 
@@ -125,15 +125,15 @@ func (c *DirectoryClient) pollByToken(ctx context.Context, b batch) (search orac
 		return search, true // report true, so that the caller sends no login, which would not help
 	}
 
-	search, hasToken = c.lookupClient.SearchByToken(ctx, withoutExtraRequests(d.target), b.usernames())
+	search, hasToken = c.lookupClient.SearchByCachedToken(ctx, withoutExtraRequests(d.target), b.usernames())
 	if hasToken {
-		c.notePoll(ctx, d.Directory, oracle.LookupResult{Login: oracle.LoginUnproved, Answer: search.Answer})
+		c.saveHealthAfterPoll(ctx, d.Directory, oracle.LookupResult{Login: oracle.LoginUnproved, Answer: search.Answer})
 	}
 	return search, hasToken
 }
 
-// pollByLogin gets a token for a round by looking up one user, with one login of the directory under the lockout guard.
-func (c *DirectoryClient) pollByLogin(ctx context.Context, i account.Integration) (look oracle.LookupResult) {
+// pollWithDirectoryLogin gets a token for a round by looking up one user, with one login of the directory under the lockout guard.
+func (c *DirectoryClient) pollWithDirectoryLogin(ctx context.Context, i account.Integration) (look oracle.LookupResult) {
 	ctx, cancel := c.detach(ctx)
 	defer cancel()
 
@@ -160,7 +160,7 @@ func (c *DirectoryClient) pollByLogin(ctx context.Context, i account.Integration
 		return d.attempt(login), err
 	})
 	if err == nil {
-		c.notePoll(ctx, d.Directory, look)
+		c.saveHealthAfterPoll(ctx, d.Directory, look)
 	}
 	return look
 }
@@ -168,14 +168,14 @@ func (c *DirectoryClient) pollByLogin(ctx context.Context, i account.Integration
 // withoutExtraRequests returns target without retries and without the read of the password policy, so that a round can pace its requests.
 func withoutExtraRequests(target oracle.Directory) oracle.Directory {
 	target.SkipPolicyLookup = true
-	target.Endpoint.RetryAttempts = 0
+	target.Endpoint.MaxRequestRetries = 0
 	return target
 }
 
-// notePoll stores the directory's health if a round's request shows that its login was refused, or that it answers again. Other failures
+// saveHealthAfterPoll stores the directory's health if a round's request shows that its login was refused, or that it answers again. Other failures
 // are left to lookupRound.saveHealth. An answer does not clear DirectoryForbidden, because the right that the directory lacks may be one
 // that a lookup does not need.
-func (c *DirectoryClient) notePoll(ctx context.Context, d account.Directory, look oracle.LookupResult) {
+func (c *DirectoryClient) saveHealthAfterPoll(ctx context.Context, d account.Directory, look oracle.LookupResult) {
 	known, _ := c.store.Cache().Directory(d.Name)
 	state := known.Health.StateOf(d)
 	recovered := look.Answered() && state != account.DirectoryOK && state != account.DirectoryForbidden

@@ -102,7 +102,7 @@ func (w *Writer) UntestedUsers(move store.MoveApproval, ref store.Reference) (us
 	if ref.Kind == store.KindDirectory {
 		old, _ := w.cache.Directory(ref.Name)
 		if change, err := w.movedDirectory(move, ref.Name, old.Entry); err == nil && !change.NeedsCheck {
-			users = append(users, old.Entry.User)
+			users = append(users, old.Entry.UserOrClientID)
 		}
 		return users
 	}
@@ -115,17 +115,17 @@ func (w *Writer) UntestedUsers(move store.MoveApproval, ref store.Reference) (us
 
 	stored, _ := w.cache.Snapshot(ref.Name)
 	plan := planWrite(patch.Options{Verify: true}, change, old, stored, clock.Now())
-	if !old.NoPassword && plan.Current != LoginRequired {
+	if !old.NoPassword && plan.CurrentPasswordLogin != LoginRequired {
 		users = append(users, old.Username)
 	}
-	if old.Standby != nil && plan.Standby != LoginRequired {
+	if old.Standby != nil && plan.StandbyPasswordLogin != LoginRequired {
 		users = append(users, old.Standby.Username)
 	}
 	return users
 }
 
-// CheckMove is the dry run of Move. It returns an error if the entry could not be moved, and sends no login and stores nothing.
-func (w *Writer) CheckMove(ctx context.Context, move store.MoveApproval, ref store.Reference) error {
+// DryRunMove is the dry run of Move. It returns an error if the entry could not be moved, and sends no login and stores nothing.
+func (w *Writer) DryRunMove(ctx context.Context, move store.MoveApproval, ref store.Reference) error {
 	return w.writeMoved(ctx, move, ref, patch.Options{DryRun: true})
 }
 
@@ -155,7 +155,7 @@ func (w *Writer) writeMovedDirectory(ctx context.Context, move store.MoveApprova
 		return err
 	}
 	if options.DryRun && change.NeedsCheck {
-		return w.checkBudget(move, store.DirectoryRef(options.Name), old.User, w.cache.DirectoryPolicy(change.Entry))
+		return w.checkMoveLoginAllowed(move, store.DirectoryRef(options.Name), old.UserOrClientID, w.cache.DirectoryPolicy(change.Entry))
 	}
 	return nil
 }
@@ -171,7 +171,7 @@ func (w *Writer) writeMovedIntegration(ctx context.Context, move store.MoveAppro
 	}
 
 	// In a real run, the pod's directory has moved by now. In a dry run it still has the old URL, so do not validate against it.
-	if options.DryRun && old.Directory != "" && w.CheckMove(ctx, move, store.DirectoryRef(old.Directory)) == nil {
+	if options.DryRun && old.Directory != "" && w.DryRunMove(ctx, move, store.DirectoryRef(old.Directory)) == nil {
 		change.Entry.Directory = ""
 	}
 
@@ -180,7 +180,7 @@ func (w *Writer) writeMovedIntegration(ctx context.Context, move store.MoveAppro
 		return err
 	}
 	if !options.DryRun {
-		w.tokens.MovePod(ctx, result.Entry.Signer, move)
+		w.tokens.UpdateSignerPodURL(ctx, result.Entry.Signer, move)
 		return nil
 	}
 
@@ -188,17 +188,17 @@ func (w *Writer) writeMovedIntegration(ctx context.Context, move store.MoveAppro
 	// again with them.
 	ref := store.IntegrationRef(options.Name)
 	policy, _ := w.cache.Policy(result.Entry.Policy)
-	if result.Plan.Current == LoginRequired {
-		err = w.checkBudget(move, ref, result.Entry.Username, policy)
+	if result.Plan.CurrentPasswordLogin == LoginRequired {
+		err = w.checkMoveLoginAllowed(move, ref, result.Entry.Username, policy)
 	}
-	if err == nil && result.Plan.Standby == LoginRequired {
-		err = standbyError(w.checkBudget(move, ref, result.Entry.Standby.Username, policy))
+	if err == nil && result.Plan.StandbyPasswordLogin == LoginRequired {
+		err = standbyError(w.checkMoveLoginAllowed(move, ref, result.Entry.Standby.Username, policy))
 	}
 	return err
 }
 
-// checkBudget asks the lockout guard about a login at the new URL. It counts the failed logins that a real run would copy there.
-func (w *Writer) checkBudget(move store.MoveApproval, ref store.Reference, user string, policy account.Policy) error {
+// checkMoveLoginAllowed asks the lockout guard about a login at the new URL. It counts the failed logins that a real run would copy there.
+func (w *Writer) checkMoveLoginAllowed(move store.MoveApproval, ref store.Reference, user string, policy account.Policy) error {
 	ledger := w.cache.LedgerOf(account.IDOf(user, move.To)).WithChargesOf(w.cache.LedgerOf(account.IDOf(user, move.From)))
 	decision := lockout.Allow(ledger, policy.Limits, lockout.ByOperator, clock.Now())
 	if decision.Denial == lockout.Allowed || decision.Denial == lockout.DenyInFlight { // a real run would wait for a login in flight

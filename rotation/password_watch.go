@@ -16,7 +16,7 @@ const recheckWait = 5 * time.Second
 
 // A FailedLoginReport is a client's request to check a password that Oracle has refused, or may have refused.
 type FailedLoginReport struct {
-	lockout.Report
+	lockout.ReaderReport
 	CredentialVersion int           // the credential version, or 0 if there is no report
 	LastFailureAge    time.Duration // how long ago the client's latest login failed
 	// Unanswered means that Oracle has answered none of the client's logins. The cause is far more often a stalled pod than an invalid
@@ -24,18 +24,18 @@ type FailedLoginReport struct {
 	Unanswered bool
 }
 
-// A PasswordStatus tells a client whether it may send a password.
-type PasswordStatus struct {
+// A PasswordUsability tells a client whether it may send a password.
+type PasswordUsability struct {
 	State account.PasswordState
 	// FailedLogins is the number of the engine's and operators' logins that Oracle may count towards a lock, including one that is running.
 	FailedLogins int
-	// ReportedLogins is the number of failed logins that clients have reported, and that Oracle may count towards a lock.
-	ReportedLogins int
+	// ReportedFailedLogins is the number of failed logins that clients have reported, and that Oracle may count towards a lock.
+	ReportedFailedLogins int
 }
 
 // PollPasswordStatus returns an integration and the state of its password. If the client sends a report, PollPasswordStatus first checks the
 // password. Other clients then learn the result without risking failed logins of their own.
-func (e *Engine) PollPasswordStatus(ctx context.Context, name string, report FailedLoginReport) (store.IntegrationEntry, PasswordStatus, error) {
+func (e *Engine) PollPasswordStatus(ctx context.Context, name string, report FailedLoginReport) (store.IntegrationEntry, PasswordUsability, error) {
 	failedAt := clock.Now().Add(-report.LastFailureAge)
 	if report.CredentialVersion > 0 && !report.Unanswered {
 		e.recordReportAndCheck(ctx, name, report, failedAt)
@@ -46,18 +46,18 @@ func (e *Engine) PollPasswordStatus(ctx context.Context, name string, report Fai
 	e.store.RecordPasswordStateQuery(name)
 	entry, err := e.store.IntegrationToServe(ctx, name)
 	if err != nil {
-		return entry, PasswordStatus{}, err
+		return entry, PasswordUsability{}, err
 	}
 
 	snapshot, err := e.cache.SnapshotWithoutFullLoad(ctx, name, entry)
 	if err != nil {
-		return entry, PasswordStatus{}, err
+		return entry, PasswordUsability{}, err
 	}
 
 	// Load the check results too. An edit of the integration changes its login revision, and then only those results show that a refusal
 	// in the ledger concerns the stored password.
 	if snapshot.Record, err = e.cache.RecordOf(ctx, name); err != nil {
-		return entry, PasswordStatus{}, err
+		return entry, PasswordUsability{}, err
 	}
 
 	state := snapshot.PasswordState(clock.Now())
@@ -69,7 +69,7 @@ func (e *Engine) PollPasswordStatus(ctx context.Context, name string, report Fai
 	}
 
 	reported := account.ReaderFailureCount(snapshot.Ledger, snapshot.Integration.Subject())
-	return entry, PasswordStatus{State: state, FailedLogins: len(snapshot.Ledger.Charges), ReportedLogins: reported}, nil
+	return entry, PasswordUsability{State: state, FailedLogins: len(snapshot.Ledger.Charges), ReportedFailedLogins: reported}, nil
 }
 
 // recordReportAndCheck records a client's report and checks the password, within the engine's login budget. It does neither if Oracle has
@@ -105,7 +105,7 @@ func (e *Engine) recordReportAndCheck(ctx context.Context, name string, report F
 		}
 
 		// Many clients report the same failure. They wait for one check, whose result answers the others too.
-		unlock, err := e.callLocks.Lock(ctx, "recheck/"+name)
+		unlock, err := e.recheckAndPolicyLocks.Lock(ctx, "recheck/"+name)
 		if err != nil {
 			return Outcome{}, ErrRunning
 		}
@@ -130,10 +130,10 @@ func (e *Engine) recordReport(ctx context.Context, s account.Snapshot, report Fa
 	// A client repeats its report until the password works, also after Oracle has stopped counting those logins.
 	user := s.Integration.Account()
 	add := func(l lockout.Ledger) (lockout.Ledger, bool) {
-		if !report.LoginAcceptedAgain && (l.UnlockClearedReaderFailure(failedAt) || e.verifier.resetSince(user, failedAt)) {
+		if !report.LoginAcceptedAgain && (l.UnlockClearedReaderFailure(failedAt) || e.verifier.countResetSince(user, failedAt)) {
 			return l, false
 		}
-		return l.WithReaderReport(report.Report, s.Integration.Subject(), rand.Text(), clock.Now())
+		return l.WithReaderReport(report.ReaderReport, s.Integration.Subject(), rand.Text(), clock.Now())
 	}
 	if _, changed := add(s.Ledger); !changed {
 		return nil

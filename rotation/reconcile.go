@@ -14,12 +14,12 @@ import (
 // Reconciled is the result of Reconcile.
 type Reconciled struct {
 	Outcome
-	// PasswordMissing means that the engine does not have the password that the operator chose. If false, Decision and Findings describe
+	// ChosenPasswordMissing means that the engine does not have the password that the operator chose. If false, Decision and Findings describe
 	// the login.
-	PasswordMissing bool
-	// CanWritePassword means that the operator could store the entered password with a write instead: it is not the stored one, and no
+	ChosenPasswordMissing bool
+	// CanUseWriteInstead means that the operator could store the entered password with a write instead: it is not the stored one, and no
 	// rotation is unfinished.
-	CanWritePassword   bool
+	CanUseWriteInstead bool
 	Decision           lockout.Decision
 	Findings           oracle.SurveyResult
 	PasswordDateRemark account.DateRemark // says how the date of the newly stored password was determined
@@ -49,12 +49,12 @@ func (r *Rotator) reconcile(ctx context.Context, cred account.Credential, o acco
 
 	password := cred.PasswordFor(o)
 	if password.IsZero() {
-		return Reconciled{PasswordMissing: true}, nil
+		return Reconciled{ChosenPasswordMissing: true}, nil
 	}
 
 	passwords := *cred.Side(o.Side)
 	isStored := password.Equal(passwords.Stored)
-	test := passwordTest{
+	test := rotationLoginParams{
 		kind:      reconcileKind(cred, o, password),
 		passwords: passwords,
 		password:  password,
@@ -67,9 +67,9 @@ func (r *Rotator) reconcile(ctx context.Context, cred account.Credential, o acco
 
 	verified, err := r.verify(ctx, cred, test)
 	result := Reconciled{
-		CanWritePassword: o.Action == account.Adopt && !isStored && phase == account.PhaseIdle,
-		Decision:         verified.Decision,
-		Findings:         verified.Findings,
+		CanUseWriteInstead: o.Action == account.Adopt && !isStored && phase == account.PhaseIdle,
+		Decision:           verified.Decision,
+		Findings:           verified.Findings,
 	}
 	if err != nil || !verified.Accepted() {
 		return result, err
@@ -120,7 +120,7 @@ func (r *Rotator) saveReconciled(
 	// Once the rotation's new password is served, it is the stored one.
 	isNewPassword := password.Equal(cred.Progress.Password) || (cred.Progress.NewPasswordServed && password.Equal(cred.AccountToRotate().Stored))
 	if changeWasSent && isNewPassword {
-		next, step := r.completed(cred, password, step)
+		next, step := r.completedCredentialAndStep(cred, password, step)
 		step.PasswordRotated = step.PasswordRotated && passwordChanges
 		_, err = r.save(ctx, cred, next, step)
 		return remark, err
@@ -136,7 +136,7 @@ func (r *Rotator) saveReconciled(
 
 	// The account works, so earlier failures no longer delay its next rotation.
 	if isRotatingAccount {
-		next.Retry = account.Retry{}
+		next.Retry = account.BackoffState{}
 		next.LastError = account.NoFailure
 		next.LastErrorDetail = ""
 	}

@@ -15,10 +15,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// outageRecoveries remembers the users whose password Oracle rejected and later accepted again. Such a recovery suggests that an outage of
+// outageEndDetector remembers the users whose password Oracle rejected and later accepted again. Such a recovery suggests that an outage of
 // the pod has ended, so that a release may spend another user's last attempt (see account.Snapshot.OutageEnded). Nothing is stored, so
 // after a restart an operator has to reset Oracle's count for one more user to produce a new recovery. It is safe for concurrent use.
-type outageRecoveries struct {
+type outageEndDetector struct {
 	cache            *store.Cache
 	lastAttemptLocks keylock.Locks[string] // by pod; held during a release that may spend a last attempt
 
@@ -26,9 +26,9 @@ type outageRecoveries struct {
 	byPod map[string]map[account.ID]account.RefusalRecovery
 }
 
-// noteRejections remembers when Oracle began to reject a user's password, if the stored ledger has rejections. The ledger cannot tell that
+// noteRefusalOnset remembers when Oracle began to reject a user's password, if the stored ledger has rejections. The ledger cannot tell that
 // later, because a count reset or an unlock removes their charges.
-func (r *outageRecoveries) noteRejections(user account.ID, stored lockout.Ledger) {
+func (r *outageEndDetector) noteRefusalOnset(user account.ID, stored lockout.Ledger) {
 	if stored.RefusedLogins() == 0 {
 		return
 	}
@@ -51,15 +51,15 @@ func (r *outageRecoveries) noteRejections(user account.ID, stored lockout.Ledger
 
 // noteAccepted records that Oracle has accepted a login of a user whom it was rejecting. That counts as a recovery only if the accepted
 // password is the one that was rejected.
-func (r *outageRecoveries) noteAccepted(user account.ID, stored lockout.Ledger, password lockout.Subject, now time.Time) {
-	r.noteRejections(user, stored) // the rejections may have begun before this process started
+func (r *outageEndDetector) noteAccepted(user account.ID, stored lockout.Ledger, password lockout.Subject, now time.Time) {
+	r.noteRefusalOnset(user, stored) // the rejections may have begun before this process started
 
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
 	switch recovery, found := r.byPod[user.Pod()][user]; {
 	case !found || !recovery.Accepted.IsZero():
-	case recovery.Password == password:
+	case recovery.Subject == password:
 		recovery.Accepted = now
 		r.byPod[user.Pod()][user] = recovery
 	default:
@@ -69,7 +69,7 @@ func (r *outageRecoveries) noteAccepted(user account.ID, stored lockout.Ledger, 
 
 // outageEnded reports whether another user's recovery shows that an outage caused the rejections of the account s, and has ended. A release
 // may then spend the account's last attempt.
-func (r *outageRecoveries) outageEnded(s account.Snapshot) bool {
+func (r *outageEndDetector) outageEnded(s account.Snapshot) bool {
 	r.mu.Lock()
 	others := slices.Collect(maps.Values(r.byPod[s.Integration.Account().Pod()]))
 	r.mu.Unlock()
@@ -77,10 +77,10 @@ func (r *outageRecoveries) outageEnded(s account.Snapshot) bool {
 	return s.OutageEnded(others, clock.Now())
 }
 
-// testLastAttempt calls release for a user with one attempt left. If the pod's outage has ended, it passes ByOperator, for which the guard
+// releaseAtLastAttempt calls release for a user with one attempt left. If the pod's outage has ended, it passes ByOperator, for which the guard
 // allows that attempt; otherwise it passes ByRelease. Only one such release runs for a pod at a time, and one that Oracle may have counted
 // as failed discards the pod's recoveries. So a wrong guess locks at most one account.
-func (r *outageRecoveries) testLastAttempt(
+func (r *outageEndDetector) releaseAtLastAttempt(
 	ctx context.Context, user account.ID, release func(lockout.Initiator) (account.Verification, error),
 ) (account.Verification, error) {
 	unlock, err := r.lastAttemptLocks.Lock(ctx, user.Pod())

@@ -30,7 +30,7 @@ type PodRelease struct {
 	Held     []string // the integrations that are still on hold
 
 	Untested            []account.PasswordOwner // the entries whose release did not end in time
-	Refused             []account.PasswordOwner // the entries that were tested, and are still on hold
+	TestedButHeld       []account.PasswordOwner // the entries that were tested, and are still on hold
 	ReleasedButCritical []account.PasswordOwner // the entries that are no longer on hold, but have a critical problem
 	Denials             []ReleaseDenial         // the entries for which the guard allowed no login
 
@@ -64,7 +64,7 @@ func (e *Engine) ReleasePod(ctx context.Context, serverURL string, o ReleaseOpti
 	})
 
 	atLastAttempt := map[account.ID]bool{}
-	for _, s := range e.withOneAttemptLeft(held) {
+	for _, s := range e.heldAccountsNearLockout(held) {
 		atLastAttempt[s.Integration.Account()] = true
 	}
 
@@ -73,7 +73,7 @@ func (e *Engine) ReleasePod(ctx context.Context, serverURL string, o ReleaseOpti
 		// The directories go first, because the checks of the integrations ask them.
 		for _, name := range e.heldDirectories(serverURL) {
 			decision, err := e.releaseDirectory(ctx, name, o)
-			if err := decisions.note(account.PasswordOwner{Kind: account.OwnerDirectory, Name: name}, decision, err); err != nil {
+			if err := decisions.recordDecision(account.PasswordOwner{Kind: account.OwnerDirectory, Name: name}, decision, err); err != nil {
 				return Outcome{}, err
 			}
 		}
@@ -105,9 +105,9 @@ type releaseDecisions struct {
 	byOwner map[account.PasswordOwner]lockout.Decision
 }
 
-// note records the guard's decision for one of the owner's accounts, and returns err. ErrRunning is recorded as a denial and not returned.
+// recordDecision records the guard's decision for one of the owner's accounts, and returns err. ErrRunning is recorded as a denial and not returned.
 // For a pair, a denial of one account is not overwritten by the decision for the other.
-func (d *releaseDecisions) note(owner account.PasswordOwner, decision lockout.Decision, err error) error {
+func (d *releaseDecisions) recordDecision(owner account.PasswordOwner, decision lockout.Decision, err error) error {
 	if errors.Is(err, ErrRunning) {
 		decision = lockout.Decision{Denial: lockout.DenyRotationUnderWay}
 	} else if err != nil {
@@ -148,7 +148,7 @@ func (e *Engine) podRelease(serverURL string, held, others []string, decisions *
 		case decision.Denial != lockout.Allowed:
 			result.Denials = append(result.Denials, ReleaseDenial{Owner: owner, Decision: decision})
 		default:
-			result.Refused = append(result.Refused, owner)
+			result.TestedButHeld = append(result.TestedButHeld, owner)
 		}
 	}
 
@@ -175,23 +175,23 @@ func (e *Engine) podRelease(serverURL string, held, others []string, decisions *
 			denied = append(denied, d.Owner.Name)
 		}
 	}
-	if first, helps := account.FirstAccountToRepair(e.withOneAttemptLeft(denied), clock.Now()); helps {
+	if first, helps := account.PodAccountToRepairFirst(e.heldAccountsNearLockout(denied), clock.Now()); helps {
 		result.AccountToResetFirst = &first
 	}
 	return result
 }
 
-// withOneAttemptLeft returns the held accounts of the integrations whose next failed login would lock them.
-func (e *Engine) withOneAttemptLeft(names []string) (accounts []account.Snapshot) {
+// heldAccountsNearLockout returns the held accounts of the integrations whose next failed login would lock them.
+func (e *Engine) heldAccountsNearLockout(names []string) (accounts []account.Snapshot) {
 	for _, name := range names {
 		accounts = append(accounts, e.heldAccounts(name)...)
 	}
-	return slices.DeleteFunc(accounts, func(s account.Snapshot) bool { return !s.Ledger.LastAttemptByReaderReports() })
+	return slices.DeleteFunc(accounts, func(s account.Snapshot) bool { return !s.Ledger.ReaderFailuresRiskLock() })
 }
 
 // AllowRelease returns the guard's decision on a release of the account s, and sends no login.
 func (e *Engine) AllowRelease(s account.Snapshot, countReset bool) lockout.Decision {
-	return account.AllowRelease(s, countReset, e.verifier.outageRecoveries.outageEnded(s), clock.Now())
+	return account.AllowRelease(s, countReset, e.verifier.outageEndDetector.outageEnded(s), clock.Now())
 }
 
 // heldAccounts returns the integration's accounts whose logins are on hold. It returns nil for a paused integration.
@@ -226,7 +226,7 @@ func (e *Engine) releaseIntegrations(
 		group.Go(func() error {
 			for _, s := range accountsOf(name) {
 				decision, err := e.releaseAccount(releaseCtx, owner, s, o)
-				if err := decisions.note(owner, decision, err); err != nil {
+				if err := decisions.recordDecision(owner, decision, err); err != nil {
 					return err
 				}
 			}
@@ -263,17 +263,17 @@ func (e *Engine) releaseAccount(ctx context.Context, owner account.PasswordOwner
 
 	switch {
 	case s.ChecksBarred(): // While a rotation of the account is unfinished, only that rotation may log in.
-		return e.releaseRotation(ctx, owner, s, o)
+		return e.releaseByResumingRotation(ctx, owner, s, o)
 	case owner.Kind == account.OwnerDirectory: // Choosing the stored password logs in with it, and counts as a release.
 		result, err := e.rotator.Reconcile(ctx, owner, account.ReconcileOptions{Action: account.UseCurrent, Side: side, Actor: o.Actor})
 		return result.Decision, err
 	}
-	return e.Check(ctx, CheckRequest{Name: owner.Name, Trigger: TriggerRelease, Side: side, Actor: o.Actor})
+	return e.Check(ctx, CheckRequest{Name: owner.Name, Trigger: TriggerRelease, SideToRelease: side, Actor: o.Actor})
 }
 
-// releaseRotation releases the account s by resuming its unfinished rotation. No login is sent while the rotation's password change may
+// releaseByResumingRotation releases the account s by resuming its unfinished rotation. No login is sent while the rotation's password change may
 // still reach Oracle, or if Oracle has already refused both the new and the old password.
-func (e *Engine) releaseRotation(ctx context.Context, owner account.PasswordOwner, s account.Snapshot, o ReleaseOptions) (lockout.Decision, error) {
+func (e *Engine) releaseByResumingRotation(ctx context.Context, owner account.PasswordOwner, s account.Snapshot, o ReleaseOptions) (lockout.Decision, error) {
 	before := e.cache.LedgerOf(s.Integration.Account()).RefusedLogins()
 	outcome, err := e.rotator.Resume(ctx, owner, RotateOptions{By: lockout.ByOperator, Actor: o.Actor})
 	loggedIn := outcome.Detail != "" || e.cache.LedgerOf(s.Integration.Account()).RefusedLogins() > before
@@ -288,9 +288,9 @@ func (e *Engine) releaseRotation(ctx context.Context, owner account.PasswordOwne
 	return lockout.Decision{Denial: outcome.Denial, Until: outcome.RetryAt}, err
 }
 
-// ReleaseClient tries to release the hold on an identity domain's directory. It logs in once with the stored client secret, which counts
+// ReleaseDirectoryClient tries to release the hold on an identity domain's directory. It logs in once with the stored client secret, which counts
 // against the operator's login budget.
-func (e *Engine) ReleaseClient(ctx context.Context, name string) error {
+func (e *Engine) ReleaseDirectoryClient(ctx context.Context, name string) error {
 	directory, target, policy, err := e.store.LoadDirectory(ctx, name)
 	if err != nil {
 		return err

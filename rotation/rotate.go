@@ -97,12 +97,12 @@ func (r *Rotator) prepareAndSendPassword(ctx context.Context, cred account.Crede
 	entity := store.EntityOf(ctx, o.Actor)
 	if isRetry {
 		began = cred.Progress.Began
-		entity = cred.Progress.Entity
+		entity = cred.Progress.ActorEntity
 	}
 
 	passwordsSoFar := refusedPasswords + 1 // including this one
 	next := cred.WithRotationPrepared(password, passwordsSoFar, o.By, o.Actor, began)
-	next.Progress.Entity = entity
+	next.Progress.ActorEntity = entity
 	prepared, err := r.save(ctx, cred, next, store.RotationStep{})
 	if err != nil {
 		return Outcome{}, err
@@ -140,7 +140,7 @@ func (r *Rotator) checkAndSendPassword(ctx context.Context, cred account.Credent
 			return Outcome{}, err
 		}
 		if outcome.Failure != account.NoFailure {
-			return r.fail(ctx, cred, cred.AfterAbandonedRotation(), outcome, result)
+			return r.saveFailedRotation(ctx, cred, cred.AfterAbandonedRotation(), outcome, result)
 		}
 	}
 
@@ -201,7 +201,7 @@ func (r *Rotator) checkPasswordUnchanged(ctx context.Context, cred account.Crede
 		return Outcome{}, nil, nil
 	}
 
-	result, err := r.verify(ctx, cred, passwordTest{
+	result, err := r.verify(ctx, cred, rotationLoginParams{
 		kind:      rotationLogin,
 		passwords: passwords,
 		password:  passwords.Stored,
@@ -260,12 +260,12 @@ func (r *Rotator) sendOnce(ctx context.Context, cred account.Credential, status 
 
 	// Give proxies time to see the phase before their password ends.
 	isFirstRequest := sent.Progress.SetRequestCount == 1
-	if sent.NeedsRotationNotice && isFirstRequest && !jobs.Sleep(ctx, account.RotationNotice) {
+	if sent.MustPreannounceRotation && isFirstRequest && !jobs.Sleep(ctx, account.RotationNotice) {
 		return r.handlePasswordNotSet(ctx, sent, Outcome{Failure: account.NotDone, Detail: "the engine stopped before it sent the password"})
 	}
 
 	setting, err := r.setNewPassword(ctx, sent)
-	if isNotPermitted(err) {
+	if isDirectoryScopeError(err) {
 		return r.handlePasswordNotSet(ctx, sent, Outcome{Failure: account.DirectoryForbids, Detail: usererror.Cause(err)})
 	}
 	if err != nil {
@@ -356,15 +356,15 @@ func (r *Rotator) rotationStep(cred account.Credential, result *account.Verifica
 func (r *Rotator) promote(ctx context.Context, cred account.Credential, password secret.Value, result *account.Verification) (Outcome, error) {
 	step := r.rotationStep(cred, result, false)
 	step.At = clock.Now()
-	next, step := r.completed(cred, password, step)
+	next, step := r.completedCredentialAndStep(cred, password, step)
 	_, err := r.save(ctx, cred, next, step)
 	return Outcome{Rotated: err == nil && step.PasswordRotated}, err
 }
 
-// completed returns the credential and the step that end a rotation whose new password has logged in. If that login shows that the standby
+// completedCredentialAndStep returns the credential and the step that end a rotation whose new password has logged in. If that login shows that the standby
 // of a pair has less access to a module than the current account, the rotation keeps the password but does not swap the accounts. An
 // operator can force the swap by requesting a rotation while the status reports what the standby lacks.
-func (r *Rotator) completed(cred account.Credential, password secret.Value, step store.RotationStep) (account.Credential, store.RotationStep) {
+func (r *Rotator) completedCredentialAndStep(cred account.Credential, password secret.Value, step store.RotationStep) (account.Credential, store.RotationStep) {
 	if cred.Standby != nil {
 		s, _ := r.store.Cache().Snapshot(cred.Owner.Name)
 		justRequested := cred.Progress.By == lockout.ByOperator && cred.Progress.PhaseOrIdle() != account.PhaseUnverified
@@ -383,14 +383,14 @@ func (r *Rotator) completed(cred account.Credential, password secret.Value, step
 
 // abandon ends a rotation as failed, without changing the stored password.
 func (r *Rotator) abandon(ctx context.Context, cred account.Credential, outcome Outcome) (Outcome, error) {
-	return r.fail(ctx, cred, cred.AfterAbandonedRotation(), outcome, nil)
+	return r.saveFailedRotation(ctx, cred, cred.AfterAbandonedRotation(), outcome, nil)
 }
 
-// fail stores next in place of cred, with a rotation's failure and the time of its retry. The result is that of the login
+// saveFailedRotation stores next in place of cred, with a rotation's failure and the time of its retry. The result is that of the login
 // which showed the failure, or nil.
-func (r *Rotator) fail(ctx context.Context, cred, next account.Credential, outcome Outcome, result *account.Verification) (Outcome, error) {
+func (r *Rotator) saveFailedRotation(ctx context.Context, cred, next account.Credential, outcome Outcome, result *account.Verification) (Outcome, error) {
 	now := clock.Now()
-	next = next.AfterFailedRotation(outcome.Failure, outcome.Detail, r.source.Jitter(), now)
+	next = next.AfterFailedRotation(outcome.Failure, outcome.Detail, r.source.RetryDelayFactor(), now)
 	step := r.rotationStep(cred, result, true)
 	step.At = now
 	_, err := r.save(ctx, cred, next, step)

@@ -25,7 +25,7 @@ func (f *fixture) lastEvent(seq any) fields {
 func (f *fixture) stopRetries() {
 	f.edit(func(entry fields) {
 		rotation, _ := entry["rotation"].(fields)
-		failed := fields{"retry": account.Retry{Failures: account.MaxRotationRetries, Stopped: true}, "error": account.NotDone}
+		failed := fields{"retry": account.BackoffState{Failures: account.MaxRotationRetries, Stopped: true}, "error": account.NotDone}
 		entry["rotation"] = mounttest.Merge(failed, rotation)
 	})
 }

@@ -13,8 +13,8 @@ import (
 
 // verifyAfterPasswordSet logs in with the new password after Oracle has confirmed the change, at once or after a wait.
 func (r *Rotator) verifyAfterPasswordSet(ctx context.Context, cred account.Credential, sentAt time.Time) (Outcome, error) {
-	test := firstTest(cred, clock.Now())
-	test.lastStorageWriteAt = sentAt
+	test := newPasswordLoginParams(cred, clock.Now())
+	test.phaseSentStoredAt = sentAt
 
 	// Log in at once if a pair's other account is being served, or if a refusal would be retried after the wait anyway.
 	if cred.Standby != nil || test.retryRefusal {
@@ -34,27 +34,27 @@ func (r *Rotator) verifyAfterPasswordSet(ctx context.Context, cred account.Crede
 	return r.verifyAndSaveRotation(ctx, cred, test)
 }
 
-// firstTest returns the parameters of the first login with a new password: whose login budget it uses, and whether a refusal is retried.
-func firstTest(cred account.Credential, now time.Time) passwordTest {
+// newPasswordLoginParams returns the parameters of the first login with a new password: whose login budget it uses, and whether a refusal is retried.
+func newPasswordLoginParams(cred account.Credential, now time.Time) rotationLoginParams {
 	if cred.Progress.By != lockout.ByOperator {
-		return passwordTest{by: lockout.BySettling}
+		return rotationLoginParams{by: lockout.BySettling}
 	}
 
 	// An operator with only one login may need it for a repair, so use the engine's budget if that has room.
 	engineMayLogIn := lockout.Allow(cred.Ledger, cred.Policy.Limits, lockout.BySettling, now).Denial == lockout.Allowed
 	if cred.Policy.OperatorLoginBudget == 1 && engineMayLogIn {
-		return passwordTest{by: lockout.BySettling}
+		return rotationLoginParams{by: lockout.BySettling}
 	}
 
 	// If somebody is waiting for the password, try it at once and retry a refusal. But after failed logins, a login that comes
 	// too early could lock the account, or leave no budget for a second one.
 	noFailures := len(cred.Ledger.Charges) == 0 && cred.Ledger.ReaderFailures == 0
-	return passwordTest{by: lockout.ByOperator, retryRefusal: cred.VerificationUrgent() && noFailures}
+	return rotationLoginParams{by: lockout.ByOperator, retryRefusal: cred.VerificationUrgent() && noFailures}
 }
 
 // verifyWithRetry tests a password that was just set. If test.retryRefusal is set and the guard allows it, a refusal is retried after
 // account.PropagationDelay.
-func (r *Rotator) verifyWithRetry(ctx context.Context, cred account.Credential, test passwordTest) (account.Verification, error) {
+func (r *Rotator) verifyWithRetry(ctx context.Context, cred account.Credential, test rotationLoginParams) (account.Verification, error) {
 	result, err := r.verify(ctx, cred, test)
 	if err != nil || !test.retryRefusal || !result.Refused() {
 		return result, err
@@ -74,7 +74,7 @@ func (r *Rotator) verifyWithRetry(ctx context.Context, cred account.Credential, 
 }
 
 // verifyAndSaveRotation logs in with the new password, which Oracle has confirmed as set, and stores the result.
-func (r *Rotator) verifyAndSaveRotation(ctx context.Context, cred account.Credential, test passwordTest) (Outcome, error) {
+func (r *Rotator) verifyAndSaveRotation(ctx context.Context, cred account.Credential, test rotationLoginParams) (Outcome, error) {
 	passwords := *cred.AccountToRotate()
 	test.kind = rotationProof
 	test.passwords = passwords
@@ -85,8 +85,8 @@ func (r *Rotator) verifyAndSaveRotation(ctx context.Context, cred account.Creden
 
 	// Oracle may keep refusing logins for UnlockDelay after an unlock. A second refusal that soon after the first therefore does not
 	// prove the password wrong.
-	refusedBefore := cred.Progress.Refusals > 0
-	tooEarlyToTell := refusedBefore && clock.Now().Before(cred.Progress.RefusedAt.Add(cred.Policy.UnlockDelay))
+	refusedBefore := cred.Progress.NewPasswordRefusals > 0
+	tooEarlyToTell := refusedBefore && clock.Now().Before(cred.Progress.NewPasswordRefusedAt.Add(cred.Policy.UnlockDelay))
 
 	// If the new password is already served to applications, count its second refusal like that of any stored password.
 	if cred.Progress.NewPasswordServed && refusedBefore && !tooEarlyToTell {
@@ -113,7 +113,7 @@ func (r *Rotator) verifyAndSaveRotation(ctx context.Context, cred account.Creden
 	case tooEarlyToTell:
 		return r.recordUnverifiedChange(ctx, cred, outcome)
 	case refusedBefore: // a second refusal of the new password ends the rotation as failed
-		return r.fail(ctx, cred, cred.AfterAbandonedRotation(), outcome, &result)
+		return r.saveFailedRotation(ctx, cred, cred.AfterAbandonedRotation(), outcome, &result)
 	}
 
 	// After the first refusal the rotation stays open, and tries once more after UnlockDelay.
@@ -129,7 +129,7 @@ func (r *Rotator) verifyAndSaveRotation(ctx context.Context, cred account.Creden
 func (r *Rotator) recordUnverifiedChange(ctx context.Context, cred account.Credential, outcome Outcome) (Outcome, error) {
 	outcome.Failure = account.NotProved
 	now := clock.Now()
-	next := cred.AfterUnverifiedChange(false, now).WithSettleBackoff(r.source.Jitter(), now)
+	next := cred.AfterUnverifiedChange(false, now).WithSettleBackoff(r.source.RetryDelayFactor(), now)
 
 	// The history gets an event only if the phase or the served password changes, and not for each further attempt that proves nothing.
 	step := store.RotationStep{}

@@ -20,12 +20,12 @@ import (
 // ErrRunning is returned if the same integration or directory is already being rotated.
 var ErrRunning = usererror.New(usererror.RotationOpen, "a rotation of this name is already running: try again when it has ended")
 
-// PasswordSource supplies a rotation with passwords and jitter.
-type PasswordSource interface {
+// PasswordGenerator supplies a rotation with passwords and jitter.
+type PasswordGenerator interface {
 	// Generate generates a password according to cred.Policy.
 	Generate(ctx context.Context, cred account.Credential, username string, wide bool) (secret.Value, error)
-	// Jitter returns a factor from 0.75 to 1.25 for the delay before a retry.
-	Jitter() float64
+	// RetryDelayFactor returns a factor from 0.75 to 1.25 for the delay before a retry.
+	RetryDelayFactor() float64
 }
 
 // Rotator changes passwords in Oracle, and resolves interrupted changes.
@@ -35,14 +35,14 @@ type Rotator struct {
 	surveyor    Surveyor
 	directories *DirectoryClient
 	setter      Setter
-	source      PasswordSource
+	source      PasswordGenerator
 
 	mu      sync.Mutex
 	running map[account.PasswordOwner]bool
 }
 
 // NewRotator returns a Rotator.
-func NewRotator(s *store.Store, verifier *Verifier, surveyor Surveyor, directories *DirectoryClient, setter Setter, source PasswordSource) *Rotator {
+func NewRotator(s *store.Store, verifier *Verifier, surveyor Surveyor, directories *DirectoryClient, setter Setter, source PasswordGenerator) *Rotator {
 	return &Rotator{
 		store:       s,
 		verifier:    verifier,
@@ -155,7 +155,7 @@ func (r *Rotator) repairAndSaveCredential(ctx context.Context, cred account.Cred
 	// A rotation was interrupted during PropagationDelay, in which applications already read its new password. Make that password the
 	// stored one.
 	next := cred.AfterUnverifiedChange(false, clock.Now())
-	next.Progress.SettleBackoff = account.Retry{} // no login has failed, so the next one needs no backoff
+	next.Progress.SettleBackoff = account.BackoffState{} // no login has failed, so the next one needs no backoff
 	return r.save(ctx, cred, next, r.rotationStep(cred, nil, false))
 }
 
@@ -180,20 +180,20 @@ func (r *Rotator) save(ctx context.Context, loaded, next account.Credential, ste
 	return stored, nil
 }
 
-// A passwordTest holds the parameters of one login during a rotation.
-type passwordTest struct {
-	kind               AttemptKind
-	passwords          account.Passwords
-	password           secret.Value
-	by                 lockout.Initiator
-	subject            lockout.Subject // the stored credential against which a refusal is recorded, or zero for none
-	lastStorageWriteAt time.Time       // when PhaseSent was written to storage, or zero; see Attempt.LastStorageWriteAt
-	release            bool            // an operator's release, which must not spend the account's last attempt
-	retryRefusal       bool            // if Oracle refuses the login, retry once after account.PropagationDelay
+// A rotationLoginParams holds the parameters of one login during a rotation.
+type rotationLoginParams struct {
+	kind              AttemptKind
+	passwords         account.Passwords
+	password          secret.Value
+	by                lockout.Initiator
+	subject           lockout.Subject // the stored credential against which a refusal is recorded, or zero for none
+	phaseSentStoredAt time.Time       // when PhaseSent was written to storage, or zero; see Attempt.LastStorageWriteAt
+	release           bool            // an operator's release, which must not spend the account's last attempt
+	retryRefusal      bool            // if Oracle refuses the login, retry once after account.PropagationDelay
 }
 
 // verify sends one login if the lockout guard allows it. The caller must hold the account's lock.
-func (r *Rotator) verify(ctx context.Context, cred account.Credential, test passwordTest) (account.Verification, error) {
+func (r *Rotator) verify(ctx context.Context, cred account.Credential, test rotationLoginParams) (account.Verification, error) {
 	limited, cancel := context.WithTimeout(ctx, jobs.LoginTimeout)
 	defer cancel()
 
@@ -213,7 +213,7 @@ func (r *Rotator) verify(ctx context.Context, cred account.Credential, test pass
 		Fingerprint:        fingerprint,
 		Policy:             cred.Policy,
 		DirectoryID:        cred.LookupDirectoryID(),
-		LastStorageWriteAt: test.lastStorageWriteAt, // a recent write to storage proves that this node is still active
+		LastStorageWriteAt: test.phaseSentStoredAt, // a recent write to storage proves that this node is still active
 		BeforeSend:         func(ctx context.Context) error { return r.checkCredentialUnchanged(ctx, cred) },
 		Login: func(ctx context.Context) oracle.SurveyResult {
 			return r.login(ctx, cred, oracle.Login{Username: test.passwords.Username, Password: test.password})
@@ -248,6 +248,6 @@ func (r *Rotator) login(ctx context.Context, cred account.Credential, login orac
 	}
 	target := cred.DirectoryLogin
 	target.Login = login
-	look := r.directories.lookupClient.LookUp(ctx, target, cred.Directory.ProbeUser)
+	look := r.directories.lookupClient.LookUp(ctx, target, cred.OwningDirectory.ProbeUser)
 	return oracle.SurveyResult{Login: look.Login, Cause: look.Answer}
 }

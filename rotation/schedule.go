@@ -73,11 +73,11 @@ func (e *Engine) RunJob(ctx context.Context, name string, permit sweep.Permit) s
 // loadRetry is the delay before a failed load of the cache is retried.
 const loadRetry = 5 * time.Second
 
-func (e *Engine) loadForSweep(ctx context.Context) bool {
+func (e *Engine) loadAndScheduleEntries(ctx context.Context) bool {
 	for {
 		err := e.cache.Load(ctx)
 		if err == nil {
-			e.due(clock.Now()) // called for its side effect of scheduling all entries
+			e.dueEntryLabels(clock.Now()) // called for its side effect of scheduling all entries
 			return true
 		}
 		e.vault.Logger().Error("sweep failed to load the mount from storage; will retry", "error", err)
@@ -89,8 +89,8 @@ func (e *Engine) loadForSweep(ctx context.Context) bool {
 	}
 }
 
-// due returns the entries that may have work or a state change due. If the cache was reloaded, it reschedules all entries first.
-func (e *Engine) due(now time.Time) []string {
+// dueEntryLabels returns the entries that may have work or a state change due. If the cache was reloaded, it reschedules all entries first.
+func (e *Engine) dueEntryLabels(now time.Time) []string {
 	e.scheduleMu.Lock()
 	if load := e.cache.LoadCount(); e.scheduledCacheLoadCount != load {
 		e.sweeper.RescheduleAll(store.Labels(e.cache.Find(func(store.Entry) bool { return true })))
@@ -101,7 +101,7 @@ func (e *Engine) due(now time.Time) []string {
 }
 
 // TimesOf implements sweep.JobRunner. It returns the upcoming times of a directory, signer or integration, and reports whether that exists.
-func (e *Engine) TimesOf(name string, now time.Time) (sweep.JobTimes, bool) {
+func (e *Engine) TimesOf(name string, now time.Time) (sweep.JobSchedule, bool) {
 	ref := store.ParseLabel(name)
 	if ref.Kind == store.KindDirectory {
 		return e.directoryTimes(ref.Name, now)
@@ -112,14 +112,14 @@ func (e *Engine) TimesOf(name string, now time.Time) (sweep.JobTimes, bool) {
 
 	snapshot, found := e.cache.Snapshot(name)
 	if !found {
-		return sweep.JobTimes{}, false
+		return sweep.JobSchedule{}, false
 	}
 
 	// Wake the job when time alone changes the state, as at an expiry. Wake it at once if a state change, or the fact that the password was
 	// read, is not stored yet.
 	reported, _ := account.StateAt(snapshot, now)
 	wake := reported.ChangesAt
-	stateChanged := reported.Seq != snapshot.EffectiveRecord().Reported.Seq
+	stateChanged := reported.Seq != snapshot.EffectiveRecord().ReportedState.Seq
 	if stateChanged || e.cache.HasUnsavedRead(name) {
 		wake = now
 		if e.busy(name) {
@@ -128,7 +128,7 @@ func (e *Engine) TimesOf(name string, now time.Time) (sweep.JobTimes, bool) {
 	}
 
 	_, due := snapshot.NextSweepAction(now)
-	return sweep.JobTimes{Host: snapshot.Integration.ServerURL, DueAt: due, StatusChangeAt: wake, NextCheckSlotAt: snapshot.NextCheckSlot(now)}, true
+	return sweep.JobSchedule{Host: snapshot.Integration.ServerURL, DueAt: due, StatusChangeAt: wake, NextCheckSlotAt: snapshot.NextCheckSlot(now)}, true
 }
 
 // busy reports whether the integration is being checked or rotated. Callers then postpone storing its state, so that temporary states stay
@@ -140,7 +140,7 @@ func (e *Engine) busy(name string) bool {
 // Limits returns the mount's limits on concurrent jobs, and whether jobs start automatically. It implements sweep.JobRunner.
 func (e *Engine) Limits() sweep.Limits {
 	config := e.cache.Config()
-	return sweep.Limits{MaxJobs: config.MaxChecks, MaxJobsPerHost: config.MaxChecksPerHost, AutoStartJobs: !config.DisableSweep}
+	return sweep.Limits{MaxJobs: config.MaxChecks, MaxJobsPerHost: config.MaxChecksPerHost, StartJobsWhenDue: !config.DisableSweep}
 }
 
 // checkResult returns how a sweep lists a check that has just ended with the lockout guard's decision.
@@ -171,8 +171,8 @@ func (e *Engine) withState(result sweep.Result) sweep.Result {
 	}
 
 	result.Reason = string(verdict.Reason)
-	if r := after.EffectiveRecord(); r.Failures > 0 && r.Cause != "" && verdict.Severity == account.SeverityOK {
-		result.Reason = string(r.Cause) // the state is from an earlier check
+	if r := after.EffectiveRecord(); r.InconclusiveCheckCount > 0 && r.FailureReason != "" && verdict.Severity == account.SeverityOK {
+		result.Reason = string(r.FailureReason) // the state is from an earlier check
 	}
 	return result
 }
@@ -191,13 +191,13 @@ func (e *Engine) saveReportedState(ctx context.Context, name string, now time.Ti
 		snapshot := e.cache.SnapshotOfCached(name, stored)
 		reported, _ := account.StateAt(snapshot, now)
 		record := snapshot.EffectiveRecord()
-		if record.Reported == reported && !e.cache.HasUnsavedRead(name) {
+		if record.ReportedState == reported && !e.cache.HasUnsavedRead(name) {
 			return nil
 		}
 
 		after := snapshot
 		after.Record = record
-		after.Record.Reported = reported
+		after.Record.ReportedState = reported
 		change := account.RecordUpdate{At: now, Kind: account.EventCheck, Actor: account.ActorEngine}
 		return tx.PutRecords(ctx, snapshot, after, change)
 	})
@@ -219,7 +219,7 @@ func (e *Engine) sweepRotation(ctx context.Context, result sweep.Result, permit 
 	outcome, err := e.rotator.Rotate(ctx, owner, RotateOptions{
 		By:           lockout.ByEngine,
 		Actor:        account.ActorEngine,
-		Precondition: e.stillDue,
+		Precondition: e.requireRotationDue,
 	})
 	switch {
 	case errors.Is(err, ErrRunning), errors.Is(err, store.ErrConcurrentChange), errors.Is(err, errNotDue):
@@ -239,8 +239,8 @@ func (e *Engine) sweepRotation(ctx context.Context, result sweep.Result, permit 
 // errNotDue means that a scheduled rotation stopped being due while it waited for the account's lock.
 var errNotDue = errors.New("the rotation is not due any more")
 
-// stillDue returns errNotDue if the rotation is no longer due, for example because an operator has just rotated.
-func (e *Engine) stillDue(cred account.Credential) error {
+// requireRotationDue returns errNotDue if the rotation is no longer due, for example because an operator has just rotated.
+func (e *Engine) requireRotationDue(cred account.Credential) error {
 	snapshot, found := e.cache.Snapshot(cred.Owner.Name)
 	now := clock.Now()
 	if !found {
@@ -253,13 +253,13 @@ func (e *Engine) stillDue(cred account.Credential) error {
 }
 
 // signerTimes returns when the next step of a signer's key renewal is due, and reports whether the signer exists.
-func (e *Engine) signerTimes(name string, now time.Time) (sweep.JobTimes, bool) {
+func (e *Engine) signerTimes(name string, now time.Time) (sweep.JobSchedule, bool) {
 	signer, found := e.cache.Signer(name)
 	if !found {
-		return sweep.JobTimes{}, false
+		return sweep.JobSchedule{}, false
 	}
 	_, at := signer.ToAccount().Next(now)
-	return sweep.JobTimes{Host: signer.Signer.URL, DueAt: at}, true
+	return sweep.JobSchedule{Host: signer.Signer.URL, DueAt: at}, true
 }
 
 // sweepSigner runs the due steps of a signer's key renewal.
@@ -279,15 +279,15 @@ func (e *Engine) sweepSigner(ctx context.Context, name string, result sweep.Resu
 	return result
 }
 
-// MarkChangedForReport adds integrations to the next incremental report if time alone has changed their state, as when a password expires.
-func (e *Engine) MarkChangedForReport(now time.Time) {
+// MarkTimeDrivenChanges adds integrations to the next incremental report if time alone has changed their state, as when a password expires.
+func (e *Engine) MarkTimeDrivenChanges(now time.Time) {
 	var changed []string
-	for _, name := range e.due(now) {
+	for _, name := range e.dueEntryLabels(now) {
 		k, found := e.cache.Integration(name)
 		if !found {
 			continue // not an integration, or just deleted
 		}
-		if reported, _ := account.StateAt(e.cache.SnapshotOfCached(name, k), now); reported.Seq != k.Record.Reported.Seq {
+		if reported, _ := account.StateAt(e.cache.SnapshotOfCached(name, k), now); reported.Seq != k.Record.ReportedState.Seq {
 			changed = append(changed, name)
 		}
 	}
@@ -298,8 +298,8 @@ func (e *Engine) MarkChangedForReport(now time.Time) {
 // Plan returns the due work, the longest overdue first.
 func (e *Engine) Plan(now time.Time) []sweep.Result {
 	var plan []sweep.Result
-	for _, label := range slices.Sorted(slices.Values(e.due(now))) {
-		if result, listed := e.planEntry(label, now); listed {
+	for _, label := range slices.Sorted(slices.Values(e.dueEntryLabels(now))) {
+		if result, listed := e.dueSweepWork(label, now); listed {
 			plan = append(plan, result)
 		}
 	}
@@ -308,8 +308,8 @@ func (e *Engine) Plan(now time.Time) []sweep.Result {
 	return plan
 }
 
-// planEntry returns the work for the directory, signer or integration with this label, and reports whether a sweep lists it.
-func (e *Engine) planEntry(label string, now time.Time) (result sweep.Result, listed bool) {
+// dueSweepWork returns the work for the directory, signer or integration with this label, and reports whether a sweep lists it.
+func (e *Engine) dueSweepWork(label string, now time.Time) (result sweep.Result, listed bool) {
 	ref := store.ParseLabel(label)
 	if ref.Kind == store.KindDirectory {
 		action, at := e.directoryDue(ref.Name, now)
@@ -324,12 +324,12 @@ func (e *Engine) planEntry(label string, now time.Time) (result sweep.Result, li
 	if !found {
 		return sweep.Result{}, false
 	}
-	return Plan(snapshot, now)
+	return PreviewSweepAction(snapshot, now)
 }
 
-// Plan returns the action that a sweep would take for an integration, and reports whether the sweep lists it. A sweep lists
+// PreviewSweepAction returns the action that a sweep would take for an integration, and reports whether the sweep lists it. A sweep lists
 // work that can run now. Unless a rotation comes next, it also lists a check that is due but cannot run, as skipped and with the reason.
-func Plan(s account.Snapshot, now time.Time) (result sweep.Result, listed bool) {
+func PreviewSweepAction(s account.Snapshot, now time.Time) (result sweep.Result, listed bool) {
 	action, runsAt := s.NextSweepAction(now) // allows for pauses and holds
 	scheduledAt := s.NextCheckSlot(now)
 	if action == account.ActionRotate { // NextCheckSlot is the time of the next check, and says nothing about a rotation

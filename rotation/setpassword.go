@@ -17,7 +17,7 @@ import (
 // Setter asks directories to set passwords.
 type Setter interface {
 	SetPassword(ctx context.Context, directory oracle.Directory, userID, username string, password secret.Value) oracle.SetResponse
-	SetPasswordByToken(ctx context.Context, directory oracle.Directory, userID, username string, password secret.Value) (oracle.SetResponse, bool)
+	SetPasswordByCachedToken(ctx context.Context, directory oracle.Directory, userID, username string, password secret.Value) (oracle.SetResponse, bool)
 }
 
 // lookUpUser looks up the user's ID and the time at which the password was set. A user that changes its own password (MethodSelf) makes the
@@ -44,7 +44,7 @@ func lookUpFailed(integration account.Integration, err error) Outcome {
 	if errors.Is(err, errDirectoryHeld) && integration.DirectoryState == account.DirectoryRejected {
 		return Outcome{Failure: account.DirectoryRefused}
 	}
-	return Outcome{Failure: directoryError(err), Detail: usererror.Cause(err), Err: err}
+	return Outcome{Failure: directoryFailureFor(err), Detail: usererror.Cause(err), Err: err}
 }
 
 // userOrFailure returns the user that a lookup has found, or else the outcome that ends the rotation.
@@ -63,9 +63,9 @@ func userOrFailure(look timedLookup) (TimedStatus, Outcome, error) {
 	return look.timedStatus(), Outcome{}, nil
 }
 
-// directoryError returns DirectoryForbids if err means that the directory may not manage the user, and DirectoryUnanswered otherwise.
-func directoryError(err error) account.RotationFailure {
-	if isNotPermitted(err) {
+// directoryFailureFor returns DirectoryForbids if err means that the directory may not manage the user, and DirectoryUnanswered otherwise.
+func directoryFailureFor(err error) account.RotationFailure {
+	if isDirectoryScopeError(err) {
 		return account.DirectoryForbids
 	}
 	return account.DirectoryUnanswered
@@ -121,13 +121,13 @@ func (r *Rotator) setNewPassword(ctx context.Context, cred account.Credential) (
 	limited, cancel := context.WithDeadline(ctx, cred.Progress.SendDeadline)
 	defer cancel()
 	if cred.RotationMethod == account.MethodSelf {
-		return r.setSelf(limited, cred)
+		return r.changeOwnPassword(limited, cred)
 	}
 	return r.directories.setPassword(limited, r.setter, rotatingUser(cred), cred.Progress.UserID, cred.Progress.Password)
 }
 
-// setSelf sends the request in which a user changes its own password. An error means that the password was not changed.
-func (r *Rotator) setSelf(ctx context.Context, cred account.Credential) (oracle.SetResponse, error) {
+// changeOwnPassword sends the request in which a user changes its own password. An error means that the password was not changed.
+func (r *Rotator) changeOwnPassword(ctx context.Context, cred account.Credential) (oracle.SetResponse, error) {
 	passwords := *cred.AccountToRotate()
 	user := cred.Account(passwords)
 	fingerprint, err := r.store.Fingerprint(ctx, user, passwords.Stored)
@@ -158,7 +158,7 @@ func (r *Rotator) setSelf(ctx context.Context, cred account.Credential) (oracle.
 // not set passwords at the integration's address.
 func (c *DirectoryClient) loadPermittedToSet(ctx context.Context, i account.Integration) (loadedDirectory, error) {
 	d, err := c.loadPermitted(ctx, i)
-	return d, cmp.Or(err, d.PermitsAddress(i.ServerURL))
+	return d, cmp.Or(err, d.CheckAddressAllowed(i.ServerURL))
 }
 
 // setPassword sets a user's password through the directory, if that is still permitted. An error means that nothing was sent.
@@ -170,7 +170,7 @@ func (c *DirectoryClient) setPassword(
 		return oracle.SetResponse{Result: oracle.SetNotDone}, err
 	}
 
-	if setting, hasToken := setter.SetPasswordByToken(ctx, d.target, userID, i.Username, password); hasToken {
+	if setting, hasToken := setter.SetPasswordByCachedToken(ctx, d.target, userID, i.Username, password); hasToken {
 		if setting.Result == oracle.SetDenied {
 			c.saveHealth(ctx, d.Directory, oracle.LookupResult{Login: setting.Login, Answer: setting.Answer})
 		}

@@ -33,7 +33,7 @@ func (r *Rotator) resume(ctx context.Context, cred account.Credential, o RotateO
 		if phase == account.PhaseSent {
 			return r.settle(ctx, cred)
 		}
-		return r.tryPasswords(ctx, cred, o.By)
+		return r.tryNewThenOldPassword(ctx, cred, o.By)
 	case account.PhaseUnverified:
 		return r.resumeUnverified(ctx, cred, o.By, now)
 	}
@@ -48,14 +48,14 @@ func (r *Rotator) resumeUnverified(ctx context.Context, cred account.Credential,
 			return Outcome{Failure: account.NotProved, Denial: lockout.DenyHeldForPerson}, nil
 		}
 
-		retryAt := cred.Progress.RefusedAt.Add(cred.Policy.UnlockDelay)
-		if cred.Progress.Refusals > 0 && now.Before(retryAt) {
+		retryAt := cred.Progress.NewPasswordRefusedAt.Add(cred.Policy.UnlockDelay)
+		if cred.Progress.NewPasswordRefusals > 0 && now.Before(retryAt) {
 			return Outcome{Failure: account.NotProved, Denial: lockout.DenyRotationUnderWay, RetryAt: retryAt}, nil
 		}
 	}
 
-	repeatsRefusal := by == lockout.ByOperator && cred.Progress.Refusals > 0
-	return r.verifyAndSaveRotation(ctx, cred, passwordTest{by: settlingInitiator(by), release: repeatsRefusal})
+	repeatsRefusal := by == lockout.ByOperator && cred.Progress.NewPasswordRefusals > 0
+	return r.verifyAndSaveRotation(ctx, cred, rotationLoginParams{by: settlingInitiator(by), release: repeatsRefusal})
 }
 
 // settlingInitiator returns the initiator of a login that finishes a rotation: ByOperator for an operator, and otherwise BySettling, which
@@ -74,7 +74,7 @@ func (r *Rotator) resumePrepared(ctx context.Context, cred account.Credential, n
 		return Outcome{}, err
 	}
 
-	if cred.Progress.BeganLongAgo(now) {
+	if cred.Progress.MayBeFromOldBackup(now) {
 		// A rotation this old may come from a restored snapshot. Apply the rules of a scheduled rotation, even if an operator requested it.
 		cred.Progress.By = lockout.ByEngine
 	}
@@ -115,7 +115,7 @@ func (r *Rotator) settle(ctx context.Context, cred account.Credential) (Outcome,
 
 	// Through a fusion directory, send the same password once more: if Oracle confirms that, it is the valid one.
 	progress := cred.Progress
-	if cred.Integration.DirectoryKind == oracle.FusionDirectory && progress.SetRequestCount == 1 && !progress.BeganLongAgo(clock.Now()) {
+	if cred.Integration.DirectoryKind == oracle.FusionDirectory && progress.SetRequestCount == 1 && !progress.MayBeFromOldBackup(clock.Now()) {
 		return r.sendOnce(ctx, cred, user.Status)
 	}
 
@@ -138,12 +138,12 @@ func notApplied(cred account.Credential) Outcome {
 
 // settleByLogin finds out which password is valid, on the engine's login budget.
 func (r *Rotator) settleByLogin(ctx context.Context, cred account.Credential) (Outcome, error) {
-	return r.tryPasswords(ctx, cred, lockout.BySettling)
+	return r.tryNewThenOldPassword(ctx, cred, lockout.BySettling)
 }
 
-// tryPasswords finds out which password is valid by logging in with the new password and then with the old one. It skips a
+// tryNewThenOldPassword finds out which password is valid by logging in with the new password and then with the old one. It skips a
 // password that Oracle has already refused during this rotation.
-func (r *Rotator) tryPasswords(ctx context.Context, cred account.Credential, by lockout.Initiator) (Outcome, error) {
+func (r *Rotator) tryNewThenOldPassword(ctx context.Context, cred account.Credential, by lockout.Initiator) (Outcome, error) {
 	// If the user changes its own password, the unanswered request was charged as a login. Remove that charge, so that it does not use up
 	// the budget for the logins below.
 	passwords := *cred.AccountToRotate()
@@ -161,7 +161,7 @@ func (r *Rotator) tryPasswords(ctx context.Context, cred account.Credential, by 
 			continue
 		}
 
-		test := passwordTest{kind: rotationLogin, passwords: passwords, password: password, by: settlingInitiator(by)}
+		test := rotationLoginParams{kind: rotationLogin, passwords: passwords, password: password, by: settlingInitiator(by)}
 		if password.Equal(passwords.Stored) {
 			test.subject = cred.Subject(passwords)
 		}
@@ -175,23 +175,23 @@ func (r *Rotator) tryPasswords(ctx context.Context, cred account.Credential, by 
 
 		sentLogin = true
 		if by == lockout.ByOperator { // an operator's request may send only one login
-			return r.postpone(ctx, cred, Outcome{Failure: account.OutcomeUnknown})
+			return r.scheduleSettleRetry(ctx, cred, Outcome{Failure: account.OutcomeUnknown})
 		}
 	}
 
 	// Oracle has refused both passwords.
 	if !sentLogin {
-		if err := r.observe(ctx, cred); err != nil { // the directory may show that the account was unlocked
+		if err := r.refreshObservation(ctx, cred); err != nil { // the directory may show that the account was unlocked
 			return Outcome{}, err
 		}
 	}
 	return r.markUnresolved(ctx, cred, Outcome{Failure: account.OutcomeUnknown})
 }
 
-// saveSettlingResult stores the result of a login of tryPasswords that Oracle did not refuse. An accepted login ends the rotation. After
+// saveSettlingResult stores the result of a login of tryNewThenOldPassword that Oracle did not refuse. An accepted login ends the rotation. After
 // any other result, the rotation is postponed or left to an operator.
 func (r *Rotator) saveSettlingResult(
-	ctx context.Context, cred account.Credential, test passwordTest, result account.Verification,
+	ctx context.Context, cred account.Credential, test rotationLoginParams, result account.Verification,
 ) (Outcome, error) {
 	isOldPassword := test.password.Equal(test.passwords.Stored)
 	switch {
@@ -199,7 +199,7 @@ func (r *Rotator) saveSettlingResult(
 		next := cred.AfterAbandonedRotation()
 		*next.AccountToRotate() = next.AccountToRotate().AfterAcceptedLogin(result.Began)
 		next.AccountToRotate().LoginRevision = next.AllocateLoginRevision() // a new revision invalidates earlier check results
-		return r.fail(ctx, cred, next, notApplied(cred), &result)
+		return r.saveFailedRotation(ctx, cred, next, notApplied(cred), &result)
 	case result.Accepted():
 		return r.promote(ctx, cred, test.password, &result)
 	}
@@ -218,11 +218,11 @@ func (r *Rotator) saveSettlingResult(
 	if nextLogin.Denial.NeedsOperator() {
 		return r.markUnresolved(ctx, cred, outcome)
 	}
-	return r.postpone(ctx, cred, outcome)
+	return r.scheduleSettleRetry(ctx, cred, outcome)
 }
 
-// observe queries the directory about the rotating account, without logging in as that account.
-func (r *Rotator) observe(ctx context.Context, cred account.Credential) error {
+// refreshObservation queries the directory about the rotating account, without logging in as that account.
+func (r *Rotator) refreshObservation(ctx context.Context, cred account.Credential) error {
 	if cred.Owner.Kind != account.OwnerIntegration || cred.Integration.Directory == "" {
 		return nil
 	}
@@ -237,10 +237,10 @@ func (r *Rotator) observe(ctx context.Context, cred account.Credential) error {
 	})
 }
 
-// postpone schedules another attempt to find out which password is valid.
-func (r *Rotator) postpone(ctx context.Context, cred account.Credential, outcome Outcome) (Outcome, error) {
+// scheduleSettleRetry schedules another attempt to find out which password is valid.
+func (r *Rotator) scheduleSettleRetry(ctx context.Context, cred account.Credential, outcome Outcome) (Outcome, error) {
 	now := clock.Now()
-	next := cred.WithSettleBackoff(r.source.Jitter(), now)
+	next := cred.WithSettleBackoff(r.source.RetryDelayFactor(), now)
 	next.LastError = outcome.Failure
 	next.LastErrorDetail = outcome.Detail
 	if outcome.RetryAt.IsZero() {
@@ -253,9 +253,9 @@ func (r *Rotator) postpone(ctx context.Context, cred account.Credential, outcome
 // markUnresolved marks the rotation as needing an operator to say which password is valid. All passwords stay stored.
 func (r *Rotator) markUnresolved(ctx context.Context, cred account.Credential, outcome Outcome) (Outcome, error) {
 	if cred.Progress.PhaseOrIdle() == account.PhaseUnresolved {
-		return r.postpone(ctx, cred, outcome)
+		return r.scheduleSettleRetry(ctx, cred, outcome)
 	}
-	next := cred.WithSettleBackoff(r.source.Jitter(), clock.Now())
+	next := cred.WithSettleBackoff(r.source.RetryDelayFactor(), clock.Now())
 	next.Progress.Phase = account.PhaseUnresolved
 	next.LastError = outcome.Failure
 	next.LastErrorDetail = outcome.Detail
@@ -294,7 +294,7 @@ func (r *Rotator) tryCandidate(
 		return Outcome{}, refused, err
 	}
 
-	test := passwordTest{kind: rotationLogin, passwords: passwords, password: candidate.Password, by: lockout.BySettling}
+	test := rotationLoginParams{kind: rotationLogin, passwords: passwords, password: candidate.Password, by: lockout.BySettling}
 	result, err := r.verify(ctx, cred, test)
 	if err != nil || result.Decision.Denial != lockout.Allowed {
 		return Outcome{Denial: result.Decision.Denial, RetryAt: result.Decision.Until}, false, err
@@ -306,7 +306,7 @@ func (r *Rotator) tryCandidate(
 	case oracle.LoginRefused:
 		return Outcome{}, true, nil
 	case oracle.LoginUnanswered, oracle.LoginUnproved: // the answer proves nothing, so try again later
-		_, err = r.save(ctx, cred, cred.WithCandidateBackoff(r.source.Jitter(), now), store.RotationStep{})
+		_, err = r.save(ctx, cred, cred.WithCandidateBackoff(r.source.RetryDelayFactor(), now), store.RotationStep{})
 		return Outcome{}, false, err
 	}
 

@@ -254,7 +254,7 @@ func TestOwnPasswordIsNotChangedDuringLoginOfOtherProcess(t *testing.T) {
 			resume := f.suspendAt("stored sent")
 			f.editLedger(f.user, func(ledger *lockout.Ledger) {
 				now := time.Now()
-				*ledger = ledger.WithCharge(lockout.Charge{ID: "other", By: lockout.ByEngine, Time: now, Deadline: now.Add(20 * time.Second)})
+				*ledger = ledger.WithCharge(lockout.Charge{ID: "other", By: lockout.ByEngine, Time: now, SendDeadline: now.Add(20 * time.Second)})
 			})
 			resume()
 

@@ -18,11 +18,11 @@ import (
 )
 
 // tokenChecker checks that an integration's pod accepts its tokens.
-type tokenChecker struct{ services }
+type tokenChecker struct{ dependencies }
 
 // checkToken checks token access, stores the result, and schedules the next check. It returns the lockout guard's denial if an operator
 // has asked for a token that was not sent.
-func (c *tokenChecker) checkToken(ctx context.Context, req CheckRequest, limit tokenTimeLimit) (denial lockout.Decision, err error) {
+func (c *tokenChecker) checkToken(ctx context.Context, req CheckRequest, limit tokenTestTimeLimit) (denial lockout.Decision, err error) {
 	limited, cancel := c.jobs.Detach(ctx, domainTimeout+jobs.LoginTimeout)
 	defer cancel()
 
@@ -42,10 +42,10 @@ func (c *tokenChecker) checkToken(ctx context.Context, req CheckRequest, limit t
 	// until the password has logged in, which keeps the remaining attempts for the password.
 	by := req.Trigger.Initiator()
 	verified := unsentTokenVerification(errPasswordGoesFirst)
-	if by == lockout.ByOperator || !snapshot.TokenChecksAwaitPassword() {
-		verified = c.verifyByToken(limited, entry, req.Name, tokenTest{by: by, plans: plans, timeLimit: limit})
+	if by == lockout.ByOperator || !snapshot.TokenChecksSuspended() {
+		verified = c.verifyByToken(limited, entry, req.Name, tokenTest{by: by, probes: plans, timeLimit: limit})
 	}
-	if by == lockout.ByOperator && !verified.retried {
+	if by == lockout.ByOperator && !verified.cachedTokenRefused {
 		denial = verified.decision
 	}
 
@@ -75,7 +75,7 @@ func recordAfterTokenCheck(s account.Snapshot, verified tokenVerification, least
 	}
 
 	// A timeout under the shortened time limit does not show an outage. The scheduler repeats the test with the full limit.
-	if verified.timedOutEarly && verified.findings.Login != oracle.LoginAccepted {
+	if verified.shortPodTimeoutExpired && verified.findings.Login != oracle.LoginAccepted {
 		record := s.TokenRecord()
 		record.TokenRetryAt = now.Add(retestDelay)
 		return record
@@ -91,34 +91,34 @@ func recordAfterTokenCheck(s account.Snapshot, verified tokenVerification, least
 		return record
 	}
 
-	if verified.failedAtDomain && verified.refusal == oracle.NotRefused && s.SecretDenied() {
-		return account.RecordWithSecretStillDenied(s, now)
+	if verified.failedAtDomain && verified.refusal == oracle.NotRefused && s.ClientSecretRefused() {
+		return account.TokenRecordWithRetry(s, now)
 	}
 
 	record := account.RecordAfterTokenCheck(s, verified.findings, verified.refusal, leastPrivilege, now)
 	record.FailedAtDomain = verified.failedAtDomain
-	if verified.timedOutEarly { // some modules have no result yet
+	if verified.shortPodTimeoutExpired { // some modules have no result yet
 		record.TokenRetryAt = now.Add(retestDelay)
 	}
 
 	// Without a password there is no other check that could report a silent directory.
 	_, directoryAnswered := s.Ledger.FreshStatus()
-	record.DirectorySilent = s.Integration.Directory != "" && s.Integration.NoPassword && !directoryAnswered
+	record.DirectoryAnswerMissing = s.Integration.Directory != "" && s.Integration.NoPassword && !directoryAnswered
 	return record
 }
 
-// observe asks the integration's directory about the user, who may be locked although the check gets a token.
-func (c *tokenChecker) observe(ctx context.Context, name string) error {
+// refreshObservation asks the integration's directory about the user, who may be locked although the check gets a token.
+func (c *tokenChecker) refreshObservation(ctx context.Context, name string) error {
 	s, found := c.cache.Snapshot(name)
 	if !found || s.Integration.Directory == "" {
 		return nil
 	}
 	limited, cancel := c.jobs.LoginContext(ctx)
 	defer cancel()
-	return c.verifier.Observe(limited, s.Integration.Account(), c.attempt(s))
+	return c.verifier.Observe(limited, s.Integration.Account(), c.baseAttempt(s))
 }
 
-func (c *tokenChecker) attempt(s account.Snapshot) Attempt {
+func (c *tokenChecker) baseAttempt(s account.Snapshot) Attempt {
 	return Attempt{
 		IntegrationID:     s.Integration.ID,
 		CredentialVersion: s.Integration.CredentialVersion,
@@ -133,7 +133,7 @@ func (c *tokenChecker) attempt(s account.Snapshot) Attempt {
 func (e *Engine) ReadToken(ctx context.Context, name string, entry store.IntegrationEntry, atLeast time.Duration) (oracle.UserToken, error) {
 	token, err := e.tokens.ReadToken(ctx, name, entry, atLeast)
 	cached, _ := e.cache.Integration(name)
-	if cached.TokenRecord == nil || cached.Entry.ClientRevision() != entry.ClientRevision() {
+	if cached.TokenRecord == nil || cached.Entry.ClientSecretRevision() != entry.ClientSecretRevision() {
 		return token, err
 	}
 
@@ -141,7 +141,7 @@ func (e *Engine) ReadToken(ctx context.Context, name string, entry store.Integra
 	// identity domain contradicts them.
 	last, requestedAt := e.tokens.LastRequest(entry)
 	refused := last.Refusal != oracle.NotRefused
-	recordedAsRefused := cached.TokenRecord.Cause == account.ReasonTokenDenied
+	recordedAsRefused := cached.TokenRecord.FailureReason == account.ReasonTokenDenied
 	outdated := refused != recordedAsRefused && requestedAt.After(cached.TokenRecord.LastCheck)
 	if !outdated || !e.vault.WriteSafeReplicationState() {
 		return token, err
@@ -157,12 +157,12 @@ func (e *Engine) ReadToken(ctx context.Context, name string, entry store.Integra
 		Actor: account.ActorEngine,
 		Decide: func(s account.Snapshot) account.Record {
 			switch r := s.TokenRecord(); {
-			case (r.Cause == account.ReasonTokenDenied) == refused: // a concurrent read has already stored this change
+			case (r.FailureReason == account.ReasonTokenDenied) == refused: // a concurrent read has already stored this change
 				return r
 			case refused:
 				return account.RecordAfterTokenDenied(s, last.Refusal, last.Answer, now)
 			}
-			return account.RecordAfterTokenIssued(s, now)
+			return account.RecordAfterTokenIssuedAgain(s, now)
 		},
 	})
 	if saveErr != nil {
@@ -181,21 +181,21 @@ var errPasswordGoesFirst = errors.New("no token is tested before the password")
 
 // A tokenTest says who sends a token to the pod, for which probes, and how long the pod may take.
 type tokenTest struct {
-	by        lockout.Initiator
-	plans     []oracle.ModuleProbes
-	timeLimit tokenTimeLimit
-	uncounted bool // do not charge a refusal of the token, which verifies a new client secret
+	by                  lockout.Initiator
+	probes              []oracle.ModuleProbes
+	timeLimit           tokenTestTimeLimit
+	skipChargeIfRefused bool // do not charge a refusal of the token, which verifies a new client secret
 }
 
 // tokenVerification is the result of a token check.
 type tokenVerification struct {
-	findings       oracle.SurveyResult
-	refusal        oracle.TokenRefusal // why the domain refused to issue a token
-	err            error               // why no request was sent
-	failedAtDomain bool                // the check failed at the identity domain, which issued no token
-	decision       lockout.Decision    // a denial if the lockout guard held the token back, so that it was not sent to the pod
-	timedOutEarly  bool                // the pod did not answer within minPodTime, the limit in a check that also tests a password
-	retried        bool                // the pod has refused a cached token before
+	findings               oracle.SurveyResult
+	refusal                oracle.TokenRefusal // why the domain refused to issue a token
+	err                    error               // why no request was sent
+	failedAtDomain         bool                // the check failed at the identity domain, which issued no token
+	decision               lockout.Decision    // a denial if the lockout guard held the token back, so that it was not sent to the pod
+	shortPodTimeoutExpired bool                // the pod did not answer within minPodTime, the limit in a check that also tests a password
+	cachedTokenRefused     bool                // the pod has refused a cached token before
 }
 
 // unsentTokenVerification returns the result of a check that sent no request.
@@ -243,7 +243,7 @@ func (c *tokenChecker) verifyByToken(ctx context.Context, entry store.Integratio
 		return withoutToken(err)
 	}
 	verified = c.surveyByToken(ctx, name, entry, token, test)
-	verified.retried = true
+	verified.cachedTokenRefused = true
 	return verified
 }
 
@@ -270,11 +270,11 @@ func (c *tokenChecker) surveyByToken(
 	defer cancel()
 
 	snapshot := c.cache.SnapshotWithoutCheckResults(name, entry)
-	attempt := c.attempt(snapshot)
+	attempt := c.baseAttempt(snapshot)
 	attempt.TokenKind = snapshot.TokenLoginKind()
-	attempt.Uncounted = test.uncounted
+	attempt.SkipChargeIfRefused = test.skipChargeIfRefused
 	findings, decision, err := c.verifier.VerifyToken(ctx, entry.Account(), test.by, attempt, func(ctx context.Context) oracle.SurveyResult {
-		return c.oracle.SurveyByToken(ctx, c.cache.PodEndpoint(entry), token.Token, test.plans)
+		return c.oracle.SurveyByToken(ctx, c.cache.PodEndpoint(entry), token.Token, test.probes)
 	})
 	switch {
 	case err != nil:
@@ -286,7 +286,7 @@ func (c *tokenChecker) surveyByToken(
 	}
 
 	outOfTime := findings.Cause.Outcome == oracle.Timeout && time.Until(end) <= 0
-	return tokenVerification{findings: findings, timedOutEarly: outOfTime && test.timeLimit.alsoTestsPassword}
+	return tokenVerification{findings: findings, shortPodTimeoutExpired: outOfTime && test.timeLimit.alsoTestsPassword}
 }
 
 // saveTokenRecord stores the result of a token check, unless the user, the signer or the client secret has changed.
@@ -306,8 +306,8 @@ func (c *tokenChecker) saveTokenRecord(ctx context.Context, name string, of lock
 		access := *before.Token
 		access.Record = change.Decide(before)
 		after.Token = &access
-		after.Record = before.RecordWithNextSlot(change.At)
-		after.Record.Reported = account.StateAfter(before, after, change.At)
+		after.Record = before.RecordWithSlotAdvancedIfDue(change.At)
+		after.Record.ReportedState = account.StateAfter(before, after, change.At)
 		return tx.PutRecords(ctx, before, after, change)
 	})
 }

@@ -22,20 +22,20 @@ const (
 	commitTime = time.Second / 2
 )
 
-// A tokenTimeLimit says how long the pod may take to answer the test of a token. The zero value allows jobs.LoginTimeout, as for a password.
-type tokenTimeLimit struct {
+// A tokenTestTimeLimit says how long the pod may take to answer the test of a token. The zero value allows jobs.LoginTimeout, as for a password.
+type tokenTestTimeLimit struct {
 	requestEnd        time.Time // the deadline of the request that waits for the result, or zero
 	alsoTestsPassword bool      // the Vault request is a check that also tests a password, so the token gets only minPodTime
 }
 
-// tokenTimeLimitOf returns the limit for a token whose result must be stored by the deadline of ctx, if that has one.
-func tokenTimeLimitOf(ctx context.Context) tokenTimeLimit {
+// tokenTestTimeLimitOf returns the limit for a token whose result must be stored by the deadline of ctx, if that has one.
+func tokenTestTimeLimitOf(ctx context.Context) tokenTestTimeLimit {
 	deadline, _ := ctx.Deadline()
-	return tokenTimeLimit{requestEnd: deadline}
+	return tokenTestTimeLimit{requestEnd: deadline}
 }
 
 // timeoutAt returns the time that the pod gets for a token that is sent now.
-func (l tokenTimeLimit) timeoutAt(now time.Time) time.Duration {
+func (l tokenTestTimeLimit) timeoutAt(now time.Time) time.Duration {
 	switch {
 	case l.alsoTestsPassword:
 		return minPodTime

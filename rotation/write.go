@@ -18,13 +18,13 @@ import (
 
 // Writer verifies and stores an operator's changes to integrations and directories.
 type Writer struct {
-	services
+	dependencies
 	tokenChecker *tokenChecker
 	moving       keylock.Locks[store.Reference]
 }
 
-// An IntegrationResult describes a successful write. For a dry run, it describes the write as if Oracle had accepted every login.
-type IntegrationResult struct {
+// An IntegrationWriteResult describes a successful write. For a dry run, it describes the write as if Oracle had accepted every login.
+type IntegrationWriteResult struct {
 	Change                 patch.IntegrationChange // what the write asked for, before its logins
 	Plan                   WritePlan
 	Entry                  store.IntegrationEntry
@@ -45,26 +45,26 @@ type plannedWrite struct {
 
 // WriteIntegration applies p to the stored integration, verifies the result, and stores it. A failed verification is recorded in the
 // login ledger, and leaves the integration's fields unchanged.
-func (w *Writer) WriteIntegration(ctx context.Context, p patch.Integration) (IntegrationResult, error) {
+func (w *Writer) WriteIntegration(ctx context.Context, p patch.Integration) (IntegrationWriteResult, error) {
 	old, err := w.storedIntegration(ctx, p.Name)
 	if err != nil {
-		return IntegrationResult{}, err
+		return IntegrationWriteResult{}, err
 	}
 
 	stored, _ := w.cache.Snapshot(p.Name)
 	change, err := p.Apply(old, stored, clock.Now(), secret.NewStored(rand.Text()))
 	if err != nil {
-		return IntegrationResult{}, err
+		return IntegrationWriteResult{}, err
 	}
 
 	// A dry run must not confirm a guess of a password that Vault has held.
 	if !p.DryRun && !p.PasswordSetTime.Null {
 		if err := w.applyKnownPasswordDates(ctx, p.Name, old, &change); err != nil {
-			return IntegrationResult{}, err
+			return IntegrationWriteResult{}, err
 		}
 	}
-	if err := w.applyClientSecretHistory(ctx, p, old, &change); err != nil {
-		return IntegrationResult{}, err
+	if err := w.detectReusedClientSecret(ctx, p, old, &change); err != nil {
+		return IntegrationWriteResult{}, err
 	}
 	return w.writeIntegration(ctx, p.Options, old, change)
 }
@@ -78,7 +78,7 @@ func (w *Writer) applyKnownPasswordDates(ctx context.Context, name string, old s
 		}
 
 		age, err := w.store.KnownAge(ctx, name, old, *password)
-		if date := age.Date(); !date.SetAt.IsZero() {
+		if date := age.DateIfStoredAgain(); !date.SetAt.IsZero() {
 			password.PasswordSetTime = date.SetAt
 			password.PasswordSetSource = date.Source
 			*remark = account.AgeRecalled
@@ -105,17 +105,17 @@ func (w *Writer) storedIntegration(ctx context.Context, name string) (store.Inte
 // the entry. It holds no lock of the entry during the logins, so commit repeats the checks.
 func (w *Writer) writeIntegration(
 	ctx context.Context, options patch.Options, old store.IntegrationEntry, change patch.IntegrationChange,
-) (IntegrationResult, error) {
+) (IntegrationWriteResult, error) {
 	if !options.DryRun {
 		if err := cmp.Or(w.bindPods(ctx, old), w.bindPods(ctx, change.Entry)); err != nil {
-			return IntegrationResult{}, err
+			return IntegrationWriteResult{}, err
 		}
 	}
 
 	// Ask for a confirmation only if the write is otherwise valid.
-	change.Entry.EnforcesSignerPod = mustEnforceSignerPod(old, change.Entry)
+	change.Entry.MustMatchSignerPod = mustEnforceSignerPod(old, change.Entry)
 	if err := cmp.Or(store.CheckIntegration(w.cache, options.Name, old, change.Entry), change.MissingConfirmationErr); err != nil {
-		return IntegrationResult{}, err
+		return IntegrationWriteResult{}, err
 	}
 
 	// Reserve the accounts for this write. When the write ends, ReleaseClaims frees those that the stored entry does not use.
@@ -123,7 +123,7 @@ func (w *Writer) writeIntegration(
 		defer w.cache.ReleaseClaims(options.Name, old, change.Entry)
 	}
 	if err := w.claimAccounts(options, change.Entry); err != nil {
-		return IntegrationResult{}, err
+		return IntegrationWriteResult{}, err
 	}
 
 	if change.Entry.ID == "" {
@@ -137,32 +137,32 @@ func (w *Writer) writeIntegration(
 		plan:              planWrite(options, change, old, stored, clock.Now()),
 	})
 	if err != nil {
-		return IntegrationResult{}, err
+		return IntegrationWriteResult{}, err
 	}
 
-	p.Entry = p.withClientRevision()
+	p.Entry = p.withClientSecretRevision()
 
 	var logins loginResults
 	if err := w.verifyPasswords(ctx, p, &logins); err != nil {
-		return IntegrationResult{}, err
+		return IntegrationWriteResult{}, err
 	}
 	if err := w.verifyTokens(ctx, p, &logins); err != nil {
-		return IntegrationResult{}, err
+		return IntegrationWriteResult{}, err
 	}
 
 	if p.DryRun {
 		return w.preview(p, logins), nil
 	}
-	if p.plan.AskDirectory {
-		w.askDirectory(ctx, p, logins)
+	if p.plan.LookUpInNewDirectory {
+		w.lookUpInNewDirectory(ctx, p, logins)
 	}
 	return w.commit(ctx, p, logins)
 }
 
-// mustEnforceSignerPod reports whether next may get tokens only for its signer's pod, and so returns its EnforcesSignerPod. An entry from
+// mustEnforceSignerPod reports whether next may get tokens only for its signer's pod, and so returns its MustMatchSignerPod. An entry from
 // an earlier release of the plugin is exempt until a write changes its signer, user or pod.
 func mustEnforceSignerPod(old, next store.IntegrationEntry) bool {
-	if next.Signer != "" && old.EnforcesSignerPod {
+	if next.Signer != "" && old.MustMatchSignerPod {
 		return true
 	}
 	return slices.ContainsFunc(next.Logins(), func(l store.LoginWithFieldNames) bool { return store.AddsSignedUser(old, next, l.Username) })

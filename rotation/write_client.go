@@ -15,9 +15,9 @@ import (
 
 // This file has the steps and the errors that only the write of a client secret needs.
 
-// applyClientSecretHistory records in change whether Vault has held the write's new client secret before. If so, and the write gives no
+// detectReusedClientSecret records in change whether Vault has held the write's new client secret before. If so, and the write gives no
 // date for the secret, the secret gets its earlier date.
-func (w *Writer) applyClientSecretHistory(ctx context.Context, p patch.Integration, old store.IntegrationEntry, change *patch.IntegrationChange) error {
+func (w *Writer) detectReusedClientSecret(ctx context.Context, p patch.Integration, old store.IntegrationEntry, change *patch.IntegrationChange) error {
 	if !change.HasNewClientSecret || p.DryRun { // a dry run must not confirm a guess
 		return nil
 	}
@@ -28,8 +28,8 @@ func (w *Writer) applyClientSecretHistory(ctx context.Context, p patch.Integrati
 	}
 
 	if change.SecretDateRemark == account.AgeAssumed && !p.Client.SecretSetTime.Null {
-		change.Entry.Client.SetTime = age.Date().SetAt
-		change.Entry.Client.SetSource = age.Date().Source
+		change.Entry.Client.SetTime = age.DateIfStoredAgain().SetAt
+		change.Entry.Client.SetSource = age.DateIfStoredAgain().Source
 		change.SecretDateRemark = account.AgeRecalled
 	}
 
@@ -41,19 +41,19 @@ func (w *Writer) applyClientSecretHistory(ctx context.Context, p patch.Integrati
 	return nil
 }
 
-// withClientRevision returns the entry of p, with a new revision of its client secret if it has none or the write must test a token. Cached
+// withClientSecretRevision returns the entry of p, with a new revision of its client secret if it has none or the write must test a token. Cached
 // tokens and check results of another revision do not apply to the entry.
-func (p plannedWrite) withClientRevision() store.IntegrationEntry {
+func (p plannedWrite) withClientSecretRevision() store.IntegrationEntry {
 	entry := p.Entry.Clone()
-	if entry.Client != nil && (entry.Client.Revision == "" || p.plan.Token == LoginRequired) {
+	if entry.Client != nil && (entry.Client.Revision == "" || p.plan.CurrentTokenLogin == LoginRequired) {
 		entry.Client.Revision = rand.Text()
 	}
 	return entry
 }
 
-// clientError returns the error for a client secret that the domain or the pod has refused, or whose domain gave no answer.
+// clientSecretError returns the error for a client secret that the domain or the pod has refused, or whose domain gave no answer.
 // It does not repeat a client ID or a scope that the domain has not accepted, because either may be a misplaced secret.
-func (p plannedWrite) clientError(verified tokenVerification) error {
+func (p plannedWrite) clientSecretError(verified tokenVerification) error {
 	f := verified.findings
 	if verified.failedAtDomain {
 		f.Cause.Detail = strings.NewReplacer(p.Entry.Username, "CLIENT_ID", p.Entry.Client.Scope, "SCOPE").Replace(f.Cause.Detail)
@@ -73,7 +73,7 @@ func (p plannedWrite) clientError(verified tokenVerification) error {
 	case verified.failedAtDomain:
 		return usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable,
 			"nothing was stored, because the identity domain %s could not be queried for a token (%s): %s. %s",
-			oracle.Host(p.Entry.Client.DomainURL), answer, wording.DomainAdvice, p.skipHint()))
+			oracle.Host(p.Entry.Client.DomainURL), answer, wording.DomainAdvice, p.untestedTokenAdvice()))
 	default:
 		return usererror.New(usererror.TokenRefused, "nothing was stored, because the identity domain issued a token, but %s rejected it (%s): "+
 			"create an active Fusion user whose name is the client ID, %s. If it exists and the scope is this pod's, "+
@@ -82,8 +82,8 @@ func (p plannedWrite) clientError(verified tokenVerification) error {
 	}
 }
 
-// skipHint returns the sentence that ends the error for a token that could not be tested.
-func (p plannedWrite) skipHint() string {
+// untestedTokenAdvice returns the sentence that ends the error for a token that could not be tested.
+func (p plannedWrite) untestedTokenAdvice() string {
 	switch {
 	case p.RestoresEarlierSecret:
 		return "This is an earlier client secret, which is stored only after it has worked."

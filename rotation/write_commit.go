@@ -14,9 +14,11 @@ import (
 )
 
 // commit locks the integration and stores it with the results of its logins.
-func (w *Writer) commit(ctx context.Context, p plannedWrite, logins loginResults) (IntegrationResult, error) {
-	put := func(tx *store.EntryWriter) (IntegrationResult, error) { return w.putIntegration(ctx, tx, p, logins) }
-	afterUnlock := func(result IntegrationResult) IntegrationResult {
+func (w *Writer) commit(ctx context.Context, p plannedWrite, logins loginResults) (IntegrationWriteResult, error) {
+	put := func(tx *store.EntryWriter) (IntegrationWriteResult, error) {
+		return w.putIntegration(ctx, tx, p, logins)
+	}
+	afterUnlock := func(result IntegrationWriteResult) IntegrationWriteResult {
 		w.tokens.TryBindSignerPod(ctx, p.Entry.Signer)
 		w.store.TryBindDirectoryPods(ctx, p.Entry.Directory)
 		result.Warnings = append(result.Warnings, w.allowUntriedPasswordLogins(ctx, p, logins)...)
@@ -28,15 +30,15 @@ func (w *Writer) commit(ctx context.Context, p plannedWrite, logins loginResults
 }
 
 // putIntegration stores the entry and then its check results. A crash in between leaves the integration unchecked until its next check.
-func (w *Writer) putIntegration(ctx context.Context, tx *store.EntryWriter, p plannedWrite, logins loginResults) (IntegrationResult, error) {
+func (w *Writer) putIntegration(ctx context.Context, tx *store.EntryWriter, p plannedWrite, logins loginResults) (IntegrationWriteResult, error) {
 	if err := w.checkUnchanged(ctx, p); err != nil {
-		return IntegrationResult{}, err
+		return IntegrationWriteResult{}, err
 	}
 
 	// If the move changes the URL, and not just the CA, let the directory serve the pod at its new address.
 	if p.IsPodMove && p.Entry.ServerURL != p.old.ServerURL {
 		if err := tx.AddPodToDirectory(ctx, p.Entry.Directory, p.old.ServerURL, p.Entry.ServerURL); err != nil {
-			return IntegrationResult{}, err
+			return IntegrationWriteResult{}, err
 		}
 	}
 
@@ -51,12 +53,12 @@ func (w *Writer) putIntegration(ctx context.Context, tx *store.EntryWriter, p pl
 
 	after := w.snapshotAfter(p, entry, before, logins, now)
 	if p.old.ID != "" && !store.Unchanged(p.old, entry) { // a change gets a history event, even if the state stays the same
-		after.Record.Reported = after.Record.Reported.WithForcedEvent(before, now)
+		after.Record.ReportedState = after.Record.ReportedState.WithForcedEvent(before, now)
 	}
 
 	result := p.result(entry, before, after, logins, now)
 	if err := tx.PutIntegration(ctx, entry, after); err != nil {
-		return IntegrationResult{}, err
+		return IntegrationWriteResult{}, err
 	}
 
 	// The write has taken effect, so a later failure is only a warning.
@@ -70,7 +72,7 @@ func (w *Writer) putIntegration(ctx context.Context, tx *store.EntryWriter, p pl
 }
 
 // preview is the dry run of commit. It returns the result that the write would have, and stores nothing.
-func (w *Writer) preview(p plannedWrite, logins loginResults) IntegrationResult {
+func (w *Writer) preview(p plannedWrite, logins loginResults) IntegrationWriteResult {
 	now := clock.Now()
 	entry := p.verifiedEntry(logins)
 	before, _ := w.cache.Snapshot(p.Name)
@@ -104,11 +106,11 @@ func (p plannedWrite) verifiedEntry(logins loginResults) store.IntegrationEntry 
 	if entry.Standby != nil {
 		revision = max(revision, entry.Standby.LoginRevision)
 	}
-	if p.plan.Current.NeedsVerification() {
+	if p.plan.CurrentPasswordLogin.NeedsVerification() {
 		revision++
 		entry.LoginRevision = revision
 	}
-	if p.plan.Standby.NeedsVerification() {
+	if p.plan.StandbyPasswordLogin.NeedsVerification() {
 		revision++
 		entry.Standby.LoginRevision = revision
 	}
@@ -138,7 +140,7 @@ func (w *Writer) snapshotAfter(
 	after.Record.Subject = after.Integration.Subject()
 	if before.Integration.DirectoryID != after.Integration.DirectoryID { // discard the old directory's observations
 		after.Record.ForeignFailures = nil
-		after.Record.DirectorySilent = false
+		after.Record.DirectoryAnswerMissing = false
 	}
 
 	// Add what the write has found out about the password, the standby and the token.
@@ -147,7 +149,7 @@ func (w *Writer) snapshotAfter(
 		after.Ledger = logins.current.Ledger
 		const leastPrivilege = false // a write probes only the selected modules
 		after.Record = account.RecordAfterCheck(after, *logins.current, leastPrivilege, now)
-	case p.plan.Current.NeedsVerification():
+	case p.plan.CurrentPasswordLogin.NeedsVerification():
 		after = account.AfterUnverifiedWrite(before, after, logins.untried, now)
 	}
 	p.updateStandby(before.Standby, after.Standby, logins, now)
@@ -158,9 +160,9 @@ func (w *Writer) snapshotAfter(
 	}
 
 	if existed := before.Integration.ID == entry.ID; existed {
-		after.Record.Reported = account.StateAfter(before, after, now)
+		after.Record.ReportedState = account.StateAfter(before, after, now)
 	} else {
-		after.Record.Reported = account.FirstState(after, now)
+		after.Record.ReportedState = account.FirstState(after, now)
 	}
 	return after
 }
@@ -172,7 +174,7 @@ func (p plannedWrite) updateStandby(before, after *account.Snapshot, logins logi
 	case logins.standby != nil:
 		after.Ledger = logins.standby.Ledger
 		after.Record = account.RecordAfterCheck(*after, *logins.standby, false, now)
-	case p.plan.Standby.NeedsVerification():
+	case p.plan.StandbyPasswordLogin.NeedsVerification():
 		before = cmp.Or(before, &account.Snapshot{})
 		*after = account.AfterUnverifiedWrite(*before, *after, logins.untriedStandby, now)
 	default:
@@ -181,8 +183,8 @@ func (p plannedWrite) updateStandby(before, after *account.Snapshot, logins logi
 }
 
 // result returns the result of a write that stores entry, and so changes the integration from before to after.
-func (p plannedWrite) result(entry store.IntegrationEntry, before, after account.Snapshot, logins loginResults, now time.Time) IntegrationResult {
-	return IntegrationResult{
+func (p plannedWrite) result(entry store.IntegrationEntry, before, after account.Snapshot, logins loginResults, now time.Time) IntegrationWriteResult {
+	return IntegrationWriteResult{
 		Change:                 p.IntegrationChange,
 		Plan:                   p.plan,
 		Entry:                  entry,
@@ -197,19 +199,19 @@ func (p plannedWrite) result(entry store.IntegrationEntry, before, after account
 // warning for each password that no check will try.
 func (w *Writer) allowUntriedPasswordLogins(ctx context.Context, p plannedWrite, logins loginResults) (warnings []string) {
 	if logins.untried != "" {
-		warnings = w.allowOnePasswordLogin(ctx, p.Entry, p.Entry.Username, logins.untried, p.Name)
+		warnings = w.allowOneCheckDuringHold(ctx, p.Entry, p.Entry.Username, logins.untried, p.Name)
 	}
 	if logins.untriedStandby != "" {
 		target := p.Name + " account=standby"
-		warnings = append(warnings, w.allowOnePasswordLogin(ctx, p.Entry, p.Entry.Standby.Username, logins.untriedStandby, target)...)
+		warnings = append(warnings, w.allowOneCheckDuringHold(ctx, p.Entry, p.Entry.Standby.Username, logins.untriedStandby, target)...)
 	}
 	return warnings
 }
 
-// allowOnePasswordLogin lets a scheduled check try a newly written, unchecked password once, even if logins are on hold. That login counts
+// allowOneCheckDuringHold lets a scheduled check try a newly written, unchecked password once, even if logins are on hold. That login counts
 // against the operator's login budget. If no check will try the password, it returns a warning with the command for a release. The argument
 // target is the part of that command which follows "reconcile/" and selects the account.
-func (w *Writer) allowOnePasswordLogin(
+func (w *Writer) allowOneCheckDuringHold(
 	ctx context.Context, entry store.IntegrationEntry, username string, password lockout.Fingerprint, target string,
 ) []string {
 	release := "`vault write MOUNT/reconcile/" + target + " action=release`"

@@ -16,28 +16,28 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// A DirectoryResult describes a successful write to a directory.
-type DirectoryResult struct {
-	Entry       store.DirectoryEntry
-	OtherDomain bool // the write gave an identity domain another host or port, and so made it forget its pods
-	Warnings    []string
+// A DirectoryWriteResult describes a successful write to a directory.
+type DirectoryWriteResult struct {
+	Entry             store.DirectoryEntry
+	DomainHostChanged bool // the write gave an identity domain another host or port, and so made it forget its pods
+	Warnings          []string
 }
 
 // WriteDirectory applies p to the stored directory, verifies the result, and stores it.
-func (w *Writer) WriteDirectory(ctx context.Context, p patch.Directory) (DirectoryResult, error) {
+func (w *Writer) WriteDirectory(ctx context.Context, p patch.Directory) (DirectoryWriteResult, error) {
 	old, err := w.storedDirectory(ctx, p.Name)
 	if err != nil {
-		return DirectoryResult{}, err
+		return DirectoryWriteResult{}, err
 	}
 
 	change, err := p.Apply(old, clock.Now())
 	if err != nil {
-		return DirectoryResult{}, err
+		return DirectoryWriteResult{}, err
 	}
 
 	ref := store.DirectoryRef(p.Name)
 	if err := store.CheckCrossPodOverwrite(w.cache, ref, old, change.Entry); err != nil {
-		return DirectoryResult{}, err
+		return DirectoryWriteResult{}, err
 	}
 	change.Warnings = append(change.Warnings, w.cache.AllowlistExclusionWarnings(ref, old, change.Entry)...)
 	return w.writeDirectory(ctx, p.Options, old, change)
@@ -55,13 +55,13 @@ func (w *Writer) storedDirectory(ctx context.Context, name string) (store.Direct
 // writeDirectory replaces old with change.Entry. It checks the entry against the other entries, tests its login, and stores it.
 func (w *Writer) writeDirectory(
 	ctx context.Context, options patch.Options, old store.DirectoryEntry, change patch.DirectoryChange,
-) (DirectoryResult, error) {
+) (DirectoryWriteResult, error) {
 	// Ask for a confirmation only if the write is otherwise valid.
 	if err := cmp.Or(w.checkDirectory(old, change.Entry), change.MissingConfirmationErr); err != nil {
-		return DirectoryResult{}, err
+		return DirectoryWriteResult{}, err
 	}
 	if options.DryRun {
-		return DirectoryResult{Entry: change.Entry, Warnings: change.Warnings}, nil
+		return DirectoryWriteResult{Entry: change.Entry, Warnings: change.Warnings}, nil
 	}
 
 	if change.Entry.ID == "" {
@@ -71,9 +71,9 @@ func (w *Writer) writeDirectory(
 		change.Entry.LoginRevision = old.LoginRevision + 1
 	}
 
-	restores, err := w.checkDirectorySecretReuse(ctx, options, old, change.Entry)
+	restores, err := w.checkEarlierDirectorySecret(ctx, options, old, change.Entry)
 	if err != nil {
-		return DirectoryResult{}, err
+		return DirectoryWriteResult{}, err
 	}
 
 	var look *oracle.LookupResult // nil if the login is not tested
@@ -81,7 +81,7 @@ func (w *Writer) writeDirectory(
 	case change.NeedsCheck && options.Verify, restores:
 		result, err := w.verifyDirectory(ctx, options, old, change, restores)
 		if err != nil {
-			return DirectoryResult{}, err
+			return DirectoryWriteResult{}, err
 		}
 		look = &result
 		if !options.Verify {
@@ -132,7 +132,7 @@ func (w *Writer) verifyDirectory(
 		}
 
 		// Tell Verify whether the secret differs from the one stored for this account. If so, a refusal says nothing about the stored secret.
-		directory.SecretNotYetStored = !next.Secret.Equal(old.Secret) || next.Account() != old.Account()
+		directory.SecretBeingWritten = !next.Secret.Equal(old.Secret) || next.Account() != old.Account()
 		if options.RetryRefused && w.cache.LedgerOf(next.Account()).RejectedSince(directory.Fingerprint, time.Time{}) {
 			directory.Fingerprint = ""
 		}
@@ -155,7 +155,7 @@ func (w *Writer) verifyDirectory(
 	case !options.Verify:
 		return look, nil
 	}
-	return look, directoryRefusal(next, look)
+	return look, directoryLookupError(next, look)
 }
 
 // errDirectoryDenied returns the error for a write whose login the lockout guard has denied.
@@ -168,14 +168,14 @@ func (w *Writer) errDirectoryDenied(name string, next store.DirectoryEntry, deci
 
 	owner := account.PasswordOwner{Kind: account.OwnerDirectory, Name: name}
 	text := wording.NewPasswordDenialText(owner, decision, account.SideCurrent)
-	if stored, _ := w.cache.Directory(name); stored.Entry.User == next.User && stored.Entry.Secret.Equal(next.Secret) {
+	if stored, _ := w.cache.Directory(name); stored.Entry.UserOrClientID == next.UserOrClientID && stored.Entry.Secret.Equal(next.Secret) {
 		text = wording.DenialTextFor(owner, decision, account.SideCurrent)
 	}
 	return usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s", text)
 }
 
-// directoryRefusal returns an error if the look-up's result prevents the write.
-func directoryRefusal(entry store.DirectoryEntry, look oracle.LookupResult) error {
+// directoryLookupError returns an error if the look-up's result prevents the write.
+func directoryLookupError(entry store.DirectoryEntry, look oracle.LookupResult) error {
 	userField, secretField := store.DirectoryLoginFieldNames(entry.Kind)
 	switch {
 	case look.Answered():
@@ -203,11 +203,11 @@ func directoryRefusal(entry store.DirectoryEntry, look oracle.LookupResult) erro
 // commitDirectory locks the directory and stores it with look, the result of its login, which is nil if none was sent.
 func (w *Writer) commitDirectory(
 	ctx context.Context, name string, old store.DirectoryEntry, change patch.DirectoryChange, look *oracle.LookupResult,
-) (DirectoryResult, error) {
-	put := func(tx *store.EntryWriter) (DirectoryResult, error) {
+) (DirectoryWriteResult, error) {
+	put := func(tx *store.EntryWriter) (DirectoryWriteResult, error) {
 		return w.putDirectory(ctx, tx, name, old, change, look)
 	}
-	afterUnlock := func(result DirectoryResult) DirectoryResult {
+	afterUnlock := func(result DirectoryWriteResult) DirectoryWriteResult {
 		if look == nil && change.ChangesLogin {
 			result.Warnings = append(result.Warnings, w.allowOneDirectoryLogin(ctx, name, result.Entry)...)
 		}
@@ -219,21 +219,21 @@ func (w *Writer) commitDirectory(
 // putDirectory stores the entry and then its health, unless the directory was written concurrently or is no longer valid.
 func (w *Writer) putDirectory(
 	ctx context.Context, tx *store.EntryWriter, name string, old store.DirectoryEntry, change patch.DirectoryChange, look *oracle.LookupResult,
-) (DirectoryResult, error) {
+) (DirectoryWriteResult, error) {
 	stored, _, err := store.Optional(w.store.Directory(ctx, name))
 	if err != nil {
-		return DirectoryResult{}, err
+		return DirectoryWriteResult{}, err
 	}
 	if stored.ID != old.ID || stored.Revision != old.Revision {
-		return DirectoryResult{}, usererror.New(usererror.Conflict,
+		return DirectoryWriteResult{}, usererror.New(usererror.Conflict,
 			"nothing was stored, because somebody else wrote this directory at the same time: "+
 				"run `vault read MOUNT/directories/%s`, then write again", name)
 	}
 	if err := w.checkDirectory(old, change.Entry); err != nil {
-		return DirectoryResult{}, err
+		return DirectoryWriteResult{}, err
 	}
 
-	result := DirectoryResult{Entry: change.Entry, Warnings: change.Warnings}
+	result := DirectoryWriteResult{Entry: change.Entry, Warnings: change.Warnings}
 	entry := &result.Entry
 	entry.Pods = stored.Pods // the engine may have added one meanwhile
 	switch {
@@ -243,14 +243,14 @@ func (w *Writer) putDirectory(
 	case oracle.Host(entry.URL) != oracle.Host(old.URL):
 		// The URL names another domain, so forget the old domain's pods. The two domains may have different users with the same names.
 		entry.Pods = []string{store.NoFirstPod}
-		result.OtherDomain = true
+		result.DomainHostChanged = true
 	}
 
 	now := clock.Now()
 	entry.Modified = now
 	entry.Revision = old.Revision + 1
 	if err := tx.PutDirectory(ctx, name, *entry); err != nil {
-		return DirectoryResult{}, err
+		return DirectoryWriteResult{}, err
 	}
 	if look == nil {
 		return result, nil

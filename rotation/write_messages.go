@@ -121,7 +121,7 @@ func errNoPrivilege(proof string, f oracle.SurveyResult, modulesAssumed bool) er
 	text := wording.MissingPrivilegesAdvice(f.Modules)
 	switch {
 	case modulesAssumed:
-		text = wording.Paragraph(wording.ForbiddenModules(f.Modules)+".", wording.QuoteForbidden(f.Modules),
+		text = wording.Paragraph(wording.ForbiddenModulesText(f.Modules)+".", wording.QuoteForbidden(f.Modules),
 			"GL is only the default, so name the user's modules, as in modules=AP,AR.", wording.FileTransferAdvice)
 	case len(modulesWith(f, oracle.NoPrivilege)) == len(f.Modules):
 		text = wording.Paragraph(text+".", wording.LocationAdvice, wording.FileTransferAdvice)
@@ -144,7 +144,7 @@ func moduleWarnings(f oracle.SurveyResult) []string {
 	if len(modulesWith(f, oracle.NoPrivilege)) > 0 {
 		warnings = append(warnings, "the login works, but Oracle returns 403 for "+wording.MissingPrivilegesAdvice(f.Modules))
 	}
-	if missing := wording.MissingModules(f.Modules); missing != "" {
+	if missing := wording.NotFoundModulesText(f.Modules); missing != "" {
 		warnings = append(warnings, "this pod has no REST resource for "+missing+": deselect the module, or set probes to a resource that the pod has")
 	}
 	if names := modulesWith(f, oracle.Empty); len(names) > 0 {

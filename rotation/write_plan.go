@@ -23,18 +23,18 @@ import (
 //     plannedWrite.attemptKind selects the guard's rules, such as not to send a password that Oracle has just refused.
 //   - It is a dry run, which asks the guard about each planned login, and sends none.
 type WritePlan struct {
-	Current      LoginRequirement // the password of the account that applications use
-	Standby      LoginRequirement // the password of a pair's other account
-	Token        LoginRequirement // a token for the current account
-	StandbyToken LoginRequirement // a token for the standby account
-	// AskDirectory means that the write names a new directory, and looks up there each account whose password it has not sent. For
+	CurrentPasswordLogin LoginRequirement // the password of the account that applications use
+	StandbyPasswordLogin LoginRequirement // the password of a pair's other account
+	CurrentTokenLogin    LoginRequirement // a token for the current account
+	StandbyTokenLogin    LoginRequirement // a token for the standby account
+	// LookUpInNewDirectory means that the write names a new directory, and looks up there each account whose password it has not sent. For
 	// any lookup, the directory may log in as its own user.
-	AskDirectory bool
+	LookUpInNewDirectory bool
 }
 
 // loginCount returns how many passwords and tokens the write sends to the pod at most.
 func (p WritePlan) loginCount() (count int) {
-	for _, requirement := range []LoginRequirement{p.Current, p.Standby, p.Token, p.StandbyToken} {
+	for _, requirement := range []LoginRequirement{p.CurrentPasswordLogin, p.StandbyPasswordLogin, p.CurrentTokenLogin, p.StandbyTokenLogin} {
 		if requirement == LoginRequired || requirement == LoginOptional {
 			count++
 		}
@@ -84,50 +84,50 @@ func planWrite(
 	var plan WritePlan
 	switch {
 	case change.SideToRetry == account.SideCurrent:
-		plan.Current = requiredOrDeferred
+		plan.CurrentPasswordLogin = requiredOrDeferred
 	case next.NoPassword:
 	case !change.HasNewPassword && !newTarget: // for example another description, or the stored password again
 	case change.IsPodMove && stored.PasswordUnusable(now): // the account needs the new address before it can be repaired
 	case change.IsPodMove && rotating && next.Standby == nil: // a pair rotates only its standby
 	case !change.IsPodMove && rotating:
 		// Only modules and probes can have changed, because package patch refuses other changes during a rotation.
-		plan.Current = LoginAfterRotation
+		plan.CurrentPasswordLogin = LoginAfterRotation
 	default:
-		plan.Current = requiredOrDeferred
+		plan.CurrentPasswordLogin = requiredOrDeferred
 	}
 
 	switch {
 	case change.SideToRetry == account.SideStandby:
-		plan.Standby = requiredOrDeferred
+		plan.StandbyPasswordLogin = requiredOrDeferred
 	case next.Standby == nil:
 	case change.IsPodMove && (rotating || stored.Standby == nil || stored.Standby.PasswordUnusable(now)):
 		// The standby is being rotated, or its password is known not to work, so it moves without a login.
 	case change.HasNewStandbyLogin || newEndpoint:
-		plan.Standby = requiredOrDeferred
-	case newProbes && plan.Current == LoginRequired:
+		plan.StandbyPasswordLogin = requiredOrDeferred
+	case newProbes && plan.CurrentPasswordLogin == LoginRequired:
 		// The standby need not pass for the write to succeed: applications do not use it, and no scheduled rotation makes it current while
 		// it lacks access to a module.
-		plan.Standby = LoginOptional
+		plan.StandbyPasswordLogin = LoginOptional
 	}
 
 	switch {
 	case !next.HasTokens():
 	case change.RestoresEarlierSecret && !next.Disabled:
-		plan.Token = LoginRequired
+		plan.CurrentTokenLogin = LoginRequired
 	case next.Signer != old.Signer || newTarget, next.Client != nil && next.Client.Revision == "":
-		plan.Token = requiredOrDeferred
-	case change.RepeatsSecret && options.Verify && stored.SecretDenied():
+		plan.CurrentTokenLogin = requiredOrDeferred
+	case change.RepeatsSecret && options.Verify && stored.ClientSecretRefused():
 		// The write repeats a client secret that the domain has refused. Somebody may have repaired the OAuth application since.
-		plan.Token = LoginRequired
+		plan.CurrentTokenLogin = LoginRequired
 	case change.RemovesPassword && options.Verify && stored.TokenAccessedModule():
 		// Removing a password cannot be undone, so a token that worked before is verified again.
-		plan.Token = LoginRequired
+		plan.CurrentTokenLogin = LoginRequired
 	}
 
 	if options.Verify && next.Standby != nil && store.AddsSignedUser(old, next, next.Standby.Username) {
-		plan.StandbyToken = LoginRequired
+		plan.StandbyTokenLogin = LoginRequired
 	}
-	plan.AskDirectory = options.Verify && next.Directory != "" && next.Directory != old.Directory
+	plan.LookUpInNewDirectory = options.Verify && next.Directory != "" && next.Directory != old.Directory
 	return plan
 }
 

@@ -15,55 +15,55 @@ import (
 // A deployment script, such as an Ansible playbook, writes the same password each time it runs. This file keeps such a write from bringing
 // that password back after a rotation or a person has replaced it.
 
-// A passwordChange is a write of a password for one account of an integration, or for a directory.
-type passwordChange struct {
+// A passwordWrite is a write of a password for one account of an integration, or for a directory.
+type passwordWrite struct {
 	old, next          store.PasswordsEntry
 	oldURL, nextURL    string
 	oldPasswordRefusal account.Refusal        // whether Oracle refuses the password in old
 	integration        store.IntegrationEntry // as it is stored; zero for a directory
 }
 
-// A passwordHistory is what the engine knows about the past of a password that is being written. It is zero if that password is the stored
+// A writtenPasswordFacts is what the engine knows about the past of a password that is being written. It is zero if that password is the stored
 // one.
-type passwordHistory struct {
-	rotated            time.Time // when a rotation replaced the password, or zero
-	worked             bool      // Oracle accepted the password before another one took its place
-	earlier            bool      // the password has worked, or was stored before for the account or its pair
-	lastAccepted       bool      // it is the last password that Oracle accepted, although another one is stored
-	heldByOtherAccount bool      // the password is the one stored for the pair's other account
+type writtenPasswordFacts struct {
+	replacedByRotationAt    time.Time // when a rotation replaced the password, or zero
+	workedBeforeReplacement bool      // Oracle accepted the password before another one took its place
+	isEarlierPassword       bool      // the password has worked, or was stored before for the account or its pair
+	isLastAcceptedPassword  bool      // it is the last password that Oracle accepted, although another one is stored
+	heldByOtherAccount      bool      // the password is the one stored for the pair's other account
 
-	storedWorks              bool // the user has a stored password, which Oracle has not refused
-	refusedAsEarlier         bool // a write has tried the password as an earlier one, and Oracle refused it
-	refusedSinceStoredFailed bool // Oracle refused such a try after it first refused the stored password
+	hasUnrefusedStoredPassword bool // the user has a stored password, which Oracle has not refused
+	retriedAndRefused          bool // a write has tried the password as an earlier one, and Oracle refused it
+	refusedAfterStoredRefusal  bool // Oracle refused such a try after it first refused the stored password
 }
 
-// needsLogin reports whether applications may get the password only after Oracle has accepted it.
-func (h passwordHistory) needsLogin() bool {
-	return h.earlier || h.lastAccepted || h.heldByOtherAccount
+// mustVerifyBeforeServing reports whether applications may get the password only after Oracle has accepted it.
+func (h writtenPasswordFacts) mustVerifyBeforeServing() bool {
+	return h.isEarlierPassword || h.isLastAcceptedPassword || h.heldByOtherAccount
 }
 
-// denies reports whether a write may neither store nor try the password. Set confirmed if the operator has confirmed the write with cas.
+// forbidsReuse reports whether a write may neither store nor try the password. Set confirmed if the operator has confirmed the write with cas.
 // Set disabled if the integration is disabled, so that no application will get the password.
-func (h passwordHistory) denies(options patch.Options, confirmed, disabled bool) bool {
+func (h writtenPasswordFacts) forbidsReuse(options patch.Options, confirmed, disabled bool) bool {
 	switch {
-	case !h.earlier:
+	case !h.isEarlierPassword:
 		return false
-	case !h.rotated.IsZero() && !confirmed:
+	case !h.replacedByRotationAt.IsZero() && !confirmed:
 		return true
-	case options.IfRefused && h.worked: // An import never tries an earlier password.
+	case options.IfRefused && h.workedBeforeReplacement: // An import never tries an earlier password.
 		return true
-	case !options.Verify && !confirmed && h.storedWorks:
+	case !options.Verify && !confirmed && h.hasUnrefusedStoredPassword:
 		return true
 	case !options.Verify && disabled, options.RetryRefused:
 		return false
-	case h.storedWorks:
+	case h.hasUnrefusedStoredPassword:
 		// Somebody may have set the earlier password again in Oracle, so a write may try it once.
-		return h.refusedAsEarlier
+		return h.retriedAndRefused
 	}
 
 	// The stored password is refused, perhaps only because the user is locked. A repeated write with verify_connection=false tries the
 	// earlier password only once, so that it does not use up the user's attempts.
-	return !options.Verify && h.refusedSinceStoredFailed
+	return !options.Verify && h.refusedAfterStoredRefusal
 }
 
 // planEarlierPasswordLogins returns p with a login required for each earlier password that the write brings back, unless the integration is
@@ -74,11 +74,11 @@ func (w *Writer) planEarlierPasswordLogins(ctx context.Context, p plannedWrite) 
 			return nil
 		}
 
-		history, err := w.historyOf(ctx, p.Options, w.changeOf(p, *next))
+		history, err := w.writtenPasswordHistory(ctx, p.Options, w.changeOf(p, *next))
 		switch {
-		case err != nil || !history.needsLogin():
+		case err != nil || !history.mustVerifyBeforeServing():
 			return err
-		case history.denies(p.Options, p.MayTryReplacedPassword, p.Entry.Disabled):
+		case history.forbidsReuse(p.Options, p.MayTryReplacedPassword, p.Entry.Disabled):
 			return p.errReplaced(history, side)
 		case !p.Entry.Disabled:
 			// A disabled integration is exempt, so that the agent's change-password can store a password without a login after an unlock.
@@ -89,18 +89,18 @@ func (w *Writer) planEarlierPasswordLogins(ctx context.Context, p plannedWrite) 
 		return nil
 	}
 
-	err := check(account.SideCurrent, &p.Entry.PasswordsEntry, &p.plan.Current)
+	err := check(account.SideCurrent, &p.Entry.PasswordsEntry, &p.plan.CurrentPasswordLogin)
 	if err == nil {
-		err = check(account.SideStandby, p.Entry.Standby, &p.plan.Standby)
+		err = check(account.SideStandby, p.Entry.Standby, &p.plan.StandbyPasswordLogin)
 	}
 	return p, err
 }
 
-// changeOf returns the passwordChange for the written account next. Its old account is the stored one with the same user, which rotations
+// changeOf returns the passwordWrite for the written account next. Its old account is the stored one with the same user, which rotations
 // may have made the current one or the standby. If neither has that user, the old account is the current one.
-func (w *Writer) changeOf(p plannedWrite, next store.PasswordsEntry) passwordChange {
+func (w *Writer) changeOf(p plannedWrite, next store.PasswordsEntry) passwordWrite {
 	stored, _ := w.cache.Snapshot(p.Name)
-	c := passwordChange{
+	c := passwordWrite{
 		old:                p.old.PasswordsEntry,
 		oldURL:             p.old.ServerURL,
 		next:               next,
@@ -120,10 +120,10 @@ func (w *Writer) changeOf(p plannedWrite, next store.PasswordsEntry) passwordCha
 	return c
 }
 
-// checkDirectorySecretReuse reports whether a write to a directory brings back an earlier secret, which must log in before it is stored. It
+// checkEarlierDirectorySecret reports whether a write to a directory brings back an earlier secret, which must log in before it is stored. It
 // returns an error if the write may not try that secret.
-func (w *Writer) checkDirectorySecretReuse(ctx context.Context, options patch.Options, old, next store.DirectoryEntry) (bool, error) {
-	change := passwordChange{
+func (w *Writer) checkEarlierDirectorySecret(ctx context.Context, options patch.Options, old, next store.DirectoryEntry) (bool, error) {
+	change := passwordWrite{
 		old:                old.Passwords(),
 		oldURL:             old.URL,
 		next:               next.Passwords(),
@@ -133,55 +133,55 @@ func (w *Writer) checkDirectorySecretReuse(ctx context.Context, options patch.Op
 	change.old.PasswordSetTime = old.Rotation.LastRotation
 
 	const confirmed, disabled = false, false // a directory's write has no cas, and a directory cannot be disabled
-	history, err := w.historyOf(ctx, options, change)
-	if err == nil && history.denies(options, confirmed, disabled) {
+	history, err := w.writtenPasswordHistory(ctx, options, change)
+	if err == nil && history.forbidsReuse(options, confirmed, disabled) {
 		err = errSecretReplaced(options, history, old)
 	}
-	return history.needsLogin(), err
+	return history.mustVerifyBeforeServing(), err
 }
 
-// historyOf returns the history of a written password. It checks old.PreviousPassword as well as the ledger, because older versions of the
+// writtenPasswordHistory returns the history of a written password. It checks old.PreviousPassword as well as the ledger, because older versions of the
 // plugin did not record replaced passwords in the ledger.
-func (w *Writer) historyOf(ctx context.Context, options patch.Options, c passwordChange) (passwordHistory, error) {
+func (w *Writer) writtenPasswordHistory(ctx context.Context, options patch.Options, c passwordWrite) (writtenPasswordFacts, error) {
 	// Compare the users without their URLs, because a deployment script may still send the URL from before a move.
 	hasStored := !c.old.Password.IsZero()
 	sameUser := hasStored && c.old.SameUser(c.next)
 	if sameUser && c.next.Password.Equal(c.old.Password) {
-		return passwordHistory{}, nil
+		return writtenPasswordFacts{}, nil
 	}
 
 	user := account.IDOf(c.next.Username, c.nextURL)
 	fingerprint, err := w.fingerprint(ctx, options, user, c.next.Password)
 	if err != nil || fingerprint == "" { // a dry run gets no fingerprint in a mount that has never had a password
-		return passwordHistory{}, err
+		return writtenPasswordFacts{}, err
 	}
 	ledger, err := w.store.LoadLedger(ctx, user)
 	if err != nil {
-		return passwordHistory{}, err
+		return writtenPasswordFacts{}, err
 	}
 
 	isPrevious := sameUser && c.next.Password.Equal(c.old.PreviousPassword)
 	other, _ := c.integration.OtherAccount(c.next.Username)
-	h := passwordHistory{
-		worked:             isPrevious || ledger.WorkedEarlier(fingerprint),
-		lastAccepted:       sameUser && !c.old.StoredPasswordWorked && ledger.AcceptedPassword == fingerprint,
-		heldByOtherAccount: c.next.Password.Equal(other.Password),
-		storedWorks:        sameUser && !c.oldPasswordRefusal.Refused,
-		refusedAsEarlier:   ledger.OldPasswordRefused(fingerprint),
+	h := writtenPasswordFacts{
+		workedBeforeReplacement:    isPrevious || ledger.AcceptedThenReplaced(fingerprint),
+		isLastAcceptedPassword:     sameUser && !c.old.StoredPasswordWorked && ledger.AcceptedPassword == fingerprint,
+		heldByOtherAccount:         c.next.Password.Equal(other.Password),
+		hasUnrefusedStoredPassword: sameUser && !c.oldPasswordRefusal.Refused,
+		retriedAndRefused:          ledger.OldPasswordRefused(fingerprint),
 	}
-	h.refusedSinceStoredFailed = h.refusedAsEarlier && ledger.RejectedSince(fingerprint, c.oldPasswordRefusal.Since())
+	h.refusedAfterStoredRefusal = h.retriedAndRefused && ledger.RejectedSince(fingerprint, c.oldPasswordRefusal.FirstRefusedAt())
 
-	h.rotated, _ = ledger.ReplacedByRotation(fingerprint)
+	h.replacedByRotationAt, _ = ledger.ReplacedByRotation(fingerprint)
 	storedByRotation := c.old.PasswordGenerated && c.old.StoredPasswordWorked && account.IDOf(c.old.Username, c.oldURL) == user
-	if h.rotated.IsZero() && isPrevious && storedByRotation {
-		h.rotated = c.old.PasswordSetTime
+	if h.replacedByRotationAt.IsZero() && isPrevious && storedByRotation {
+		h.replacedByRotationAt = c.old.PasswordSetTime
 	}
 
 	// If no password is stored, the password counts as earlier only if it worked and was then replaced. That Vault once stored it is not
 	// enough: an integration that is deleted and created again is written with its valid password.
-	h.earlier = h.worked
-	if !h.earlier && hasStored {
-		h.earlier, err = w.isEarlierPassword(ctx, c.integration, c.next, c.nextURL)
+	h.isEarlierPassword = h.workedBeforeReplacement
+	if !h.isEarlierPassword && hasStored {
+		h.isEarlierPassword, err = w.isEarlierPassword(ctx, c.integration, c.next, c.nextURL)
 	}
 	return h, err
 }
@@ -212,7 +212,7 @@ func (w *Writer) userHadPassword(ctx context.Context, login store.PasswordsEntry
 	if err != nil {
 		return false, err
 	}
-	if w.cache.LedgerOf(user).WorkedEarlier(fingerprint) {
+	if w.cache.LedgerOf(user).AcceptedThenReplaced(fingerprint) {
 		return true, nil
 	}
 	return w.store.IsFormerPassword(ctx, login)

@@ -22,23 +22,23 @@ const loginAnywayWarning = "an earlier password needs a login, so verify_connect
 const earlierPasswordWarning = "this is an earlier password: unless somebody set it again in Oracle, store the valid one before you enable the integration"
 
 // denialText returns why a write of the password is denied.
-func (h passwordHistory) denialText(pair bool) string {
+func (h writtenPasswordFacts) denialText(pair bool) string {
 	earlier := "this is an earlier password of the account"
 	if pair {
 		earlier += ", or a password of the pair's other account"
 	}
 
 	switch {
-	case !h.rotated.IsZero():
-		return wording.DenialText(lockout.Decision{Denial: lockout.DenyPasswordReplaced, PasswordReplacedAt: h.rotated})
-	case h.refusedAsEarlier:
+	case !h.replacedByRotationAt.IsZero():
+		return wording.DenialText(lockout.Decision{Denial: lockout.DenyPasswordReplaced, PasswordReplacedAt: h.replacedByRotationAt})
+	case h.retriedAndRefused:
 		return earlier + ", and Oracle rejected it when it was written again"
 	}
 	return earlier + ", and Oracle has not rejected the stored one"
 }
 
 // errReplaced returns the error for an integration's password that the write may not try.
-func (p plannedWrite) errReplaced(h passwordHistory, side account.Side) error {
+func (p plannedWrite) errReplaced(h writtenPasswordFacts, side account.Side) error {
 	field := "password"
 	target := p.Name
 	if side == account.SideStandby {
@@ -48,10 +48,10 @@ func (p plannedWrite) errReplaced(h passwordHistory, side account.Side) error {
 	adopt := "`vault write MOUNT/reconcile/" + target + " action=adopt password=@FILE`"
 
 	var override []string
-	if !p.MayTryReplacedPassword && (!h.rotated.IsZero() || !p.Verify) {
+	if !p.MayTryReplacedPassword && (!h.replacedByRotationAt.IsZero() || !p.Verify) {
 		override = append(override, fmt.Sprint("cas=", p.old.CredentialVersion))
 	}
-	if h.refusedAsEarlier && !p.RetryRefused {
+	if h.retriedAndRefused && !p.RetryRefused {
 		override = append(override, "retry_refused=true")
 	}
 
@@ -68,7 +68,7 @@ func (p plannedWrite) errReplaced(h passwordHistory, side account.Side) error {
 }
 
 // errSecretReplaced returns the error for a directory's earlier password or client secret that the write may not try.
-func errSecretReplaced(options patch.Options, h passwordHistory, old store.DirectoryEntry) error {
+func errSecretReplaced(options patch.Options, h writtenPasswordFacts, old store.DirectoryEntry) error {
 	if old.ID == "" {
 		return usererror.New(usererror.PasswordReplaced,
 			"nothing was stored and no login was sent: %s: set a new one in Oracle, and write that", h.denialText(false))
@@ -81,7 +81,7 @@ func errSecretReplaced(options patch.Options, h passwordHistory, old store.Direc
 
 	override := ""
 	// Advise a write with retry_refused too, because action=adopt does not send a password for an hour after Oracle has refused it.
-	if h.rotated.IsZero() {
+	if h.replacedByRotationAt.IsZero() {
 		override = "write it with verify_connection=true and retry_refused=true, or "
 	}
 

@@ -20,24 +20,24 @@ import (
 // verifyTokens carries out the plan for the tokens, and adds the result for the current account to logins. It refuses to remove a password
 // unless tokens are known to work.
 func (w *Writer) verifyTokens(ctx context.Context, p plannedWrite, logins *loginResults) (err error) {
-	if p.plan.Token == LoginDeferred {
+	if p.plan.CurrentTokenLogin == LoginDeferred {
 		logins.warnings = append(logins.warnings, "stored without a token: access by tokens is unchecked until a check verifies it")
 	}
-	if p.plan.Token == LoginRequired && p.RestoresEarlierSecret && !p.Verify {
+	if p.plan.CurrentTokenLogin == LoginRequired && p.RestoresEarlierSecret && !p.Verify {
 		logins.warnings = append(logins.warnings, "an earlier client secret needs a token, so verify_connection=false does not apply to it")
 	}
 	if p.DryRun {
-		return w.previewTokens(ctx, p)
+		return w.dryRunVerifyTokens(ctx, p)
 	}
 
-	if p.plan.Token == LoginRequired {
+	if p.plan.CurrentTokenLogin == LoginRequired {
 		if logins.token, err = w.verifyToken(ctx, p, p.Entry); err != nil {
 			return err
 		}
 		logins.warnings = append(logins.warnings, moduleWarnings(logins.token.findings)...)
 	}
 
-	if p.plan.StandbyToken == LoginRequired {
+	if p.plan.StandbyTokenLogin == LoginRequired {
 		if _, err := w.verifyToken(ctx, p, p.Entry.Swapped()); err != nil {
 			return standbyError(err)
 		}
@@ -47,11 +47,11 @@ func (w *Writer) verifyTokens(ctx context.Context, p plannedWrite, logins *login
 
 // verifyToken gets a token for the current account of entry, and probes the selected modules with it.
 func (w *Writer) verifyToken(ctx context.Context, p plannedWrite, entry store.IntegrationEntry) (*tokenVerification, error) {
-	test := tokenTest{by: lockout.ByEngine, plans: entry.ToAccount(p.Name).SelectedModuleProbes(), timeLimit: tokenTimeLimitOf(ctx)}
+	test := tokenTest{by: lockout.ByEngine, probes: entry.ToAccount(p.Name).SelectedModuleProbes(), timeLimit: tokenTestTimeLimitOf(ctx)}
 	available := timeBeforeCommit(ctx, domainTimeout+jobs.LoginTimeout)
 	if available < time.Second {
 		return nil, usererror.New(usererror.Unreachable, "nothing was stored, because no time was left to test the user's token. %s%s",
-			sharedTimeAdvice, p.skipHint())
+			sharedTimeAdvice, p.untestedTokenAdvice())
 	}
 
 	ctx, cancel := w.jobs.Detach(ctx, available)
@@ -59,7 +59,7 @@ func (w *Writer) verifyToken(ctx context.Context, p plannedWrite, entry store.In
 
 	if entry.Client != nil {
 		test.by = lockout.ByOperator
-		test.uncounted = p.HasNewClientSecret
+		test.skipChargeIfRefused = p.HasNewClientSecret
 	} else if err := w.verifySignerKey(ctx, entry); err != nil {
 		return nil, err
 	}
@@ -69,7 +69,7 @@ func (w *Writer) verifyToken(ctx context.Context, p plannedWrite, entry store.In
 	case usererror.Is(verified.err), errors.As(verified.err, new(tokens.PacedError)):
 		return nil, verified.err
 	case verified.decision.Denial != lockout.Allowed:
-		return nil, w.errTokenHeld(usererror.Unreachable, p.Name, entry, verified.decision)
+		return nil, w.errTokenDenied(usererror.Unreachable, p.Name, entry, verified.decision)
 	case verified.findings.Login != oracle.LoginAccepted:
 		return nil, p.tokenError(entry, verified)
 	}
@@ -77,7 +77,7 @@ func (w *Writer) verifyToken(ctx context.Context, p plannedWrite, entry store.In
 	// A 403 fails the write of a client secret only for a module that the write adds, or if the write removes the password. Otherwise a
 	// missing privilege would keep a regenerated secret from being stored.
 	isNew := func(module string) bool {
-		return entry.Client == nil || p.RemovesPassword || !p.hadModule(entry.Account(), module)
+		return entry.Client == nil || p.RemovesPassword || !p.alreadyChecksModule(entry.Account(), module)
 	}
 	if slices.ContainsFunc(modulesWith(verified.findings, oracle.NoPrivilege), isNew) {
 		return nil, errNoPrivilege("token", verified.findings, p.ModulesAssumed && entry.Username == p.Entry.Username)
@@ -89,7 +89,7 @@ func (w *Writer) verifyToken(ctx context.Context, p plannedWrite, entry store.In
 func (w *Writer) verifySignerKey(ctx context.Context, entry store.IntegrationEntry) error {
 	ctx, cancel := context.WithTimeout(ctx, domainTimeout)
 	defer cancel()
-	return w.tokens.EstablishTrust(ctx, entry)
+	return w.tokens.VerifySignerTrusted(ctx, entry)
 }
 
 // sharedTimeAdvice is the next step if a token has run out of time in a write with several logins. Raising timeout would not help.
@@ -102,7 +102,7 @@ func (p plannedWrite) tokenError(entry store.IntegrationEntry, verified tokenVer
 
 	switch {
 	case entry.Client != nil && (refused || verified.failedAtDomain):
-		return p.clientError(verified)
+		return p.clientSecretError(verified)
 	case verified.refusal != oracle.NotRefused:
 		return usererror.New(usererror.TokenDenied, "nothing was stored, because the identity domain issues no token for %s (%s): "+
 			"check that the user is in that domain, active and with the same spelling, and run `vault read MOUNT/signers/%s`",
@@ -113,13 +113,13 @@ func (p plannedWrite) tokenError(entry store.IntegrationEntry, verified tokenVer
 			entry.Username, oracle.Host(entry.ServerURL), account.AnswerText(f.Cause), entry.Signer)
 	case f.CauseProbe != "" && f.Cause.Outcome == oracle.Timeout && p.plan.loginCount() > 1:
 		return usererror.New(usererror.Unreachable, "nothing was stored, because the user's token could not be tested: %s did not respond "+
-			"in time (%s). %s%s", oracle.Host(entry.ServerURL), account.CauseText(f), sharedTimeAdvice, p.skipHint())
+			"in time (%s). %s%s", oracle.Host(entry.ServerURL), account.CauseText(f), sharedTimeAdvice, p.untestedTokenAdvice())
 	case f.CauseProbe != "":
 		return usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable,
-			"nothing was stored, because the user's token could not be tested: %s %s", wording.PodUnreachableMessage(f, entry.ServerURL), p.skipHint()))
+			"nothing was stored, because the user's token could not be tested: %s %s", wording.PodUnreachableMessage(f, entry.ServerURL), p.untestedTokenAdvice()))
 	}
 	return usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable,
-		"nothing was stored, because the user's token could not be tested (%s). %s", account.AnswerText(f.Cause), p.skipHint()))
+		"nothing was stored, because the user's token could not be tested (%s). %s", account.AnswerText(f.Cause), p.untestedTokenAdvice()))
 }
 
 // checkPasswordNotNeeded returns an error if the write removes the password before tokens are known to work.
@@ -145,7 +145,7 @@ func tokensProven(c *store.Cache, p plannedWrite, verified *tokenVerification) b
 	signer := snapshot.Token.Signer
 
 	// Editing a signer resets Health.Since. A token that worked before that time may have used the signer's old settings.
-	outdated := p.plan.Token == LoginDeferred || snapshot.TokenRecord().LastSuccess.Before(signer.Health.Since)
+	outdated := p.plan.CurrentTokenLogin == LoginDeferred || snapshot.TokenRecord().LastSuccess.Before(signer.Health.Since)
 	snapshot.Token.Record = verified.updatedRecord(snapshot, clock.Now())
 	if outdated && verified == nil {
 		return false
@@ -154,23 +154,23 @@ func tokensProven(c *store.Cache, p plannedWrite, verified *tokenVerification) b
 	return (p.Entry.Client != nil || signerWorks) && snapshot.TokenAccessedModule()
 }
 
-// previewTokens is the dry run of verifyTokens. It sends no request, and returns an error if a token could not be tested, or if the write
+// dryRunVerifyTokens is the dry run of verifyTokens. It sends no request, and returns an error if a token could not be tested, or if the write
 // would remove a password that is still needed.
-func (w *Writer) previewTokens(ctx context.Context, p plannedWrite) error {
-	if p.plan.Token == LoginRequired {
-		if err := w.checkTokenAllowed(ctx, p.Name, p.Entry, p.plan.Current); err != nil {
+func (w *Writer) dryRunVerifyTokens(ctx context.Context, p plannedWrite) error {
+	if p.plan.CurrentTokenLogin == LoginRequired {
+		if err := w.checkTokenAllowed(ctx, p.Name, p.Entry, p.plan.CurrentPasswordLogin); err != nil {
 			return err
 		}
 	}
 
-	if p.plan.StandbyToken == LoginRequired {
-		if err := w.checkTokenAllowed(ctx, p.Name, p.Entry.Swapped(), p.plan.Standby); err != nil {
+	if p.plan.StandbyTokenLogin == LoginRequired {
+		if err := w.checkTokenAllowed(ctx, p.Name, p.Entry.Swapped(), p.plan.StandbyPasswordLogin); err != nil {
 			return standbyError(err)
 		}
 	}
 
 	// A real run would test the token here, which could show that the password is not needed.
-	if p.plan.Token == LoginRequired {
+	if p.plan.CurrentTokenLogin == LoginRequired {
 		return nil
 	}
 	return w.checkPasswordNotNeeded(p, nil)
@@ -189,11 +189,11 @@ func (w *Writer) checkTokenAllowed(ctx context.Context, name string, entry store
 	if decision.Denial == lockout.Allowed || decision.Denial == lockout.DenyInFlight || password == LoginRequired {
 		return nil
 	}
-	return w.errTokenHeld(usererror.LoginHeld, name, entry, decision)
+	return w.errTokenDenied(usererror.LoginHeld, name, entry, decision)
 }
 
-// errTokenHeld returns the error for a write whose token the guard does not allow.
-func (w *Writer) errTokenHeld(code usererror.Code, name string, entry store.IntegrationEntry, d lockout.Decision) error {
+// errTokenDenied returns the error for a write whose token the guard does not allow.
+func (w *Writer) errTokenDenied(code usererror.Code, name string, entry store.IntegrationEntry, d lockout.Decision) error {
 	stored, _ := w.cache.EntryOf(name)
 	side := account.SideCurrent
 	if stored.Standby != nil && stored.Swapped().Account() == entry.Account() {

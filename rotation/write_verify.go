@@ -27,15 +27,15 @@ type loginResults struct {
 
 // verifyPasswords carries out the plan for the passwords, and adds the results to logins.
 func (w *Writer) verifyPasswords(ctx context.Context, p plannedWrite, logins *loginResults) error {
-	if p.plan.Current == LoginAfterRotation {
+	if p.plan.CurrentPasswordLogin == LoginAfterRotation {
 		logins.warnings = append(logins.warnings, "stored without a login, because a rotation is running: the next check queries the modules")
 	}
-	if p.plan.Current == LoginDeferred || p.plan.Standby == LoginDeferred {
+	if p.plan.CurrentPasswordLogin == LoginDeferred || p.plan.StandbyPasswordLogin == LoginDeferred {
 		if err := w.deferLogins(ctx, p, logins); err != nil {
 			return err
 		}
 	}
-	if p.plan.Current != LoginRequired && p.plan.Standby != LoginRequired {
+	if p.plan.CurrentPasswordLogin != LoginRequired && p.plan.StandbyPasswordLogin != LoginRequired {
 		return nil
 	}
 	if !p.Verify {
@@ -45,13 +45,13 @@ func (w *Writer) verifyPasswords(ctx context.Context, p plannedWrite, logins *lo
 	ctx, cancel := w.jobs.LoginContext(ctx)
 	defer cancel()
 
-	if p.plan.Current == LoginRequired {
+	if p.plan.CurrentPasswordLogin == LoginRequired {
 		if err := w.verifyCurrent(ctx, p, logins); err != nil {
 			return err
 		}
 	}
 
-	switch p.plan.Standby {
+	switch p.plan.StandbyPasswordLogin {
 	case LoginRequired:
 		return w.verifyStandby(ctx, p, lockout.Subject{}, logins)
 	case LoginOptional:
@@ -68,10 +68,10 @@ func (w *Writer) deferLogins(ctx context.Context, p plannedWrite, logins *loginR
 		logins.warnings = append(logins.warnings, earlierPasswordWarning)
 	}
 
-	if p.HasNewPassword && p.plan.Current == LoginDeferred {
+	if p.HasNewPassword && p.plan.CurrentPasswordLogin == LoginDeferred {
 		logins.untried, err = w.fingerprint(ctx, p.Options, p.Entry.Account(), p.Entry.Password)
 	}
-	if p.HasNewStandbyLogin && p.plan.Standby == LoginDeferred && err == nil {
+	if p.HasNewStandbyLogin && p.plan.StandbyPasswordLogin == LoginDeferred && err == nil {
 		standby := p.Entry.Standby
 		logins.untriedStandby, err = w.fingerprint(ctx, p.Options, account.IDOf(standby.Username, p.Entry.ServerURL), standby.Password)
 	}
@@ -103,7 +103,7 @@ func (w *Writer) verifyCurrent(ctx context.Context, p plannedWrite, logins *logi
 		// Oracle may have accepted the stored password although the write fails, for example for a new module.
 		sentStored := subject != (lockout.Subject{})
 		if sentStored && logins.current != nil && logins.current.Accepted() {
-			w.checkSoon(ctx, p.Name, logins.current.Ledger)
+			w.recordLoginAndScheduleCheck(ctx, p.Name, logins.current.Ledger)
 		}
 		return err
 	}
@@ -143,9 +143,9 @@ func (w *Writer) verifyStandbyOrWarn(ctx context.Context, p plannedWrite, logins
 	return nil
 }
 
-// askDirectory looks up the accounts that a write has not logged in with in their new directory, which may know an earlier expiry or a
+// lookUpInNewDirectory looks up the accounts that a write has not logged in with in their new directory, which may know an earlier expiry or a
 // lock. If that fails, the next check asks again.
-func (w *Writer) askDirectory(ctx context.Context, p plannedWrite, logins loginResults) {
+func (w *Writer) lookUpInNewDirectory(ctx context.Context, p plannedWrite, logins loginResults) {
 	ctx, cancel := context.WithTimeout(ctx, timeBeforeCommit(ctx, lookupTimeout))
 	defer cancel()
 
@@ -153,7 +153,7 @@ func (w *Writer) askDirectory(ctx context.Context, p plannedWrite, logins loginR
 		if s == nil || verification != nil {
 			return
 		}
-		if err := w.verifier.Observe(ctx, s.Integration.Account(), w.tokenChecker.attempt(*s)); err != nil {
+		if err := w.verifier.Observe(ctx, s.Integration.Account(), w.tokenChecker.baseAttempt(*s)); err != nil {
 			w.vault.Logger().Warn("lookup in the integration's new directory failed", "integration", p.Name, "error", err)
 		}
 	}
@@ -241,15 +241,15 @@ func (w *Writer) verifyAccount(
 
 	// A 403 fails the write only for a module that the write adds. Otherwise an old missing privilege would keep a valid password from
 	// being stored.
-	isNew := func(module string) bool { return !p.hadModule(user, module) }
+	isNew := func(module string) bool { return !p.alreadyChecksModule(user, module) }
 	if p.Verify && slices.ContainsFunc(modulesWith(verification.Findings, oracle.NoPrivilege), isNew) {
 		return &verification, errNoPrivilege("login", verification.Findings, p.ModulesAssumed)
 	}
 	return &verification, nil
 }
 
-// hadModule reports whether the stored integration checks the module for this account, and with the same probe as the written one.
-func (p plannedWrite) hadModule(user account.ID, module string) bool {
+// alreadyChecksModule reports whether the stored integration checks the module for this account, and with the same probe as the written one.
+func (p plannedWrite) alreadyChecksModule(user account.ID, module string) bool {
 	sameProbe := p.old.Probes[module] == p.Entry.Probes[module]
 	return sameProbe && slices.Contains(p.old.Modules, oracle.Module(module)) && slices.Contains(p.old.Accounts(), user)
 }
@@ -267,9 +267,9 @@ func (p plannedWrite) attemptKind() AttemptKind {
 	return writtenLogin
 }
 
-// checkSoon records that the stored password works, and schedules an immediate check to update the status. It is called when a write
+// recordLoginAndScheduleCheck records that the stored password works, and schedules an immediate check to update the status. It is called when a write
 // logged in with that password but was then rejected for another reason.
-func (w *Writer) checkSoon(ctx context.Context, name string, ledger lockout.Ledger) {
+func (w *Writer) recordLoginAndScheduleCheck(ctx context.Context, name string, ledger lockout.Ledger) {
 	snapshot, found := w.cache.Snapshot(name)
 	if !found {
 		return

@@ -20,7 +20,7 @@ func Spent(logins ...lockout.Charge) lockout.Ledger {
 	for i, c := range logins {
 		at := Start.Add(time.Duration(i-len(logins)+1) * time.Hour)
 		state := c.State
-		c.ID, c.Time, c.Deadline = string(rune('a'+i)), at, at.Add(30*time.Second)
+		c.ID, c.Time, c.SendDeadline = string(rune('a'+i)), at, at.Add(30*time.Second)
 		l = l.WithCharge(c)
 		if state != lockout.ChargePending {
 			l = l.AfterFailedLogin(c, state, at)
@@ -31,7 +31,7 @@ func Spent(logins ...lockout.Charge) lockout.Ledger {
 
 // Login returns the charge for a login that the engine begins at the given time.
 func Login(id string, at time.Time) lockout.Charge {
-	return lockout.Charge{ID: id, By: lockout.ByEngine, Time: at, Deadline: at.Add(30 * time.Second)}
+	return lockout.Charge{ID: id, By: lockout.ByEngine, Time: at, SendDeadline: at.Add(30 * time.Second)}
 }
 
 // Charges for Spent, by initiator and outcome.
@@ -97,7 +97,7 @@ func Snapshot() account.Snapshot {
 		},
 	}
 
-	s.Record.Reported = account.FirstState(s, checked)
+	s.Record.ReportedState = account.FirstState(s, checked)
 	return s
 }
 
@@ -116,7 +116,7 @@ func WithLogin(l account.LastLoginResult) Change {
 
 // WithFailures records n checks in a row that failed for the given cause.
 func WithFailures(n int, cause account.Reason) Change {
-	return func(s *account.Snapshot) { s.Record.Failures, s.Record.Cause = n, cause }
+	return func(s *account.Snapshot) { s.Record.InconclusiveCheckCount, s.Record.FailureReason = n, cause }
 }
 
 // WithPause pauses the integration until the given time after Start.
@@ -174,7 +174,7 @@ func WithView(v oracle.UserStatus) Change {
 // Ledgers for which the guard restricts logins a day after Start.
 var (
 	InFlightNow = lockout.Ledger{}.WithCharge(lockout.Charge{
-		ID: "x", By: lockout.ByEngine, Time: Start.Add(account.Day), Deadline: Start.Add(account.Day + 30*time.Second),
+		ID: "x", By: lockout.ByEngine, Time: Start.Add(account.Day), SendDeadline: Start.Add(account.Day + 30*time.Second),
 	})
 	HeldOnce   = Spent(EngineRefused)
 	HeldTwice  = Spent(EngineRefused, EngineRefused)

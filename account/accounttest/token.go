@@ -33,7 +33,7 @@ func WithToken(changes ...func(*account.TokenAccess)) Change {
 // ClientSecret is like TokenOnly, but the tokens come from a client secret that was generated at Start.
 func ClientSecret(changes ...func(*account.TokenAccess)) Change {
 	return func(s *account.Snapshot) {
-		s.Integration.Client = &account.ClientSecretInfo{ConfigRevision: "one", DomainURL: "https://idcs.example", SecretSet: Start, FirstStoredAt: Start}
+		s.Integration.Client = &account.ClientSecretInfo{ConfigRevision: "one", DomainURL: "https://idcs.example", SecretSetAt: Start, FirstStoredAt: Start}
 		s.Integration.PasswordSet = time.Time{}
 		TokenOnly(changes...)(s)
 		s.Token = &account.TokenAccess{Record: s.Token.Record}

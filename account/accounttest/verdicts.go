@@ -17,7 +17,7 @@ type VerdictCase struct {
 	State      account.State
 	Severity   account.Severity
 	Reason     account.Reason
-	Confidence account.Confidence
+	Confidence account.StateConfidence
 }
 
 // Verdicts returns all verdict cases: plain, with a directory, with a rotation and with tokens.
@@ -239,10 +239,10 @@ func UnderWay(since time.Duration) Change {
 func WithRefusals(n int) Change {
 	return func(s *account.Snapshot) {
 		s.Record.LastLoginResult, s.Record.LastSuccess, s.Record.Modules = account.LoginRefused, time.Time{}, nil
-		s.Integration.BecameCurrent, s.Ledger.DirectorySeesLogins = Start, true
+		s.Integration.CredentialStoredAt, s.Ledger.DirectorySeesLogins = Start, true
 		for i := range n {
 			at := Start.Add(time.Duration(i-n+2) * time.Hour)
-			c := lockout.Charge{ID: string(rune('a' + i)), By: lockout.ByEngine, Subject: s.Integration.Subject(), Time: at, Deadline: at.Add(30 * time.Second)}
+			c := lockout.Charge{ID: string(rune('a' + i)), By: lockout.ByEngine, Subject: s.Integration.Subject(), Time: at, SendDeadline: at.Add(30 * time.Second)}
 			s.Ledger = s.Ledger.WithCharge(c).AfterFailedLogin(c, lockout.ChargeRefused, at)
 		}
 	}

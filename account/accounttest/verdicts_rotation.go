@@ -72,7 +72,7 @@ var rotationVerdicts = map[string]VerdictCase{
 	},
 	"rotations fail, and go on being tried": {
 		[]Change{RotatesMonthly, func(s *account.Snapshot) {
-			s.Integration.Rotation.Retry = account.Retry{Failures: account.MaxRotationRetries - 1}
+			s.Integration.Rotation.Retry = account.BackoffState{Failures: account.MaxRotationRetries - 1}
 		}}, account.Day, "ok", "ok", "logged_in", "confirmed",
 	},
 	"somebody else's refused logins go before a rotation that stopped": {
@@ -144,7 +144,7 @@ func justSent(s *account.Snapshot) {
 // RotatesMonthly gives the integration a rotation period of 30 days and a method to set its password.
 func RotatesMonthly(s *account.Snapshot) {
 	s.Integration.Rotation.Method, s.Integration.Rotation.AnyPasswordWorked = account.MethodDirectory, true
-	s.Integration.BecameCurrent, s.Policy.RotationPeriod = Start, 30*account.Day
+	s.Integration.CredentialStoredAt, s.Policy.RotationPeriod = Start, 30*account.Day
 }
 
 // AfterTenFailures records ten failed rotations, after which the engine stops retrying.

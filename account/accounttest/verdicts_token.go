@@ -36,7 +36,7 @@ var verdictsOnTokens = map[string]VerdictCase{
 		"signer_trouble", "confirmed",
 	},
 	"the signer does not permit the user": {
-		[]Change{TokenOnly(func(t *account.TokenAccess) { t.NotServed = errors.New("no") })},
+		[]Change{TokenOnly(func(t *account.TokenAccess) { t.NotServedErr = errors.New("no") })},
 		account.Day,
 		"rejected", "critical", "not_signed", "confirmed",
 	},
@@ -52,7 +52,9 @@ var verdictsOnTokens = map[string]VerdictCase{
 	},
 	"the pod is down for tokens, too": {
 		[]Change{
-			TokenOnly(func(t *account.TokenAccess) { t.Record.Failures, t.Record.Cause = 3, account.ReasonTimeout }),
+			TokenOnly(func(t *account.TokenAccess) {
+				t.Record.InconclusiveCheckCount, t.Record.FailureReason = 3, account.ReasonTimeout
+			}),
 		},
 		account.Day, "unreachable", "critical", "timeout", "confirmed",
 	},
@@ -81,7 +83,7 @@ var verdictsOnTokens = map[string]VerdictCase{
 	"the certificate has ended": {[]Change{TokenOnly()}, 365 * account.Day, "expired", "critical", "certificate_expired", "confirmed"},
 	"the signer does not allow the standby": {
 		[]Change{
-			WithToken(func(t *account.TokenAccess) { t.StandbyNotServed = account.ErrUserNotSigned }),
+			WithToken(func(t *account.TokenAccess) { t.StandbyNotServedErr = account.ErrUserNotSigned }),
 		},
 		account.Day, "ok", "warning", "configuration_trouble", "confirmed",
 	},
@@ -125,14 +127,14 @@ func TokenRefused(t *account.TokenAccess) {
 
 // TokenDenied records that the identity domain issued no token for the user.
 func TokenDenied(t *account.TokenAccess) {
-	t.Record.LastLoginResult, t.Record.Modules, t.Record.Cause = account.LoginNever, nil, account.ReasonTokenDenied
+	t.Record.LastLoginResult, t.Record.Modules, t.Record.FailureReason = account.LoginNever, nil, account.ReasonTokenDenied
 }
 
 func signerRefused(t *account.TokenAccess) { t.Signer.Health.State = account.SignerRefused }
 
 func domainSilent(t *account.TokenAccess) {
-	t.Record.Failures = 3
-	t.Record.Cause = account.ReasonTimeout
+	t.Record.InconclusiveCheckCount = 3
+	t.Record.FailureReason = account.ReasonTimeout
 	t.Record.FailedAtDomain = true
 }
 

@@ -14,7 +14,7 @@ type Charge struct {
 	By            Initiator   `json:"by"`
 	State         ChargeState `json:"state"`
 	Time          time.Time   `json:"time"`
-	Deadline      time.Time   `json:"deadline"` // the login's requests are never sent after this time
+	SendDeadline  time.Time   `json:"deadline"` // the login's requests are never sent after this time
 	// Token marks a request with a fresh access token. Oracle may count its refusal towards a lock, but the refusal does not use up the
 	// policy's login budgets.
 	Token bool `json:"token,omitempty"`
@@ -27,8 +27,8 @@ type Charge struct {
 	// Reporter is set if an application reported that it sent this login in place of the engine's check. The engine did not see the login
 	// itself.
 	Reporter *Reporter `json:"reporter,omitempty"`
-	// Explanation is what Oracle has said with its refusal, if anything. Only messages use it.
-	Explanation string `json:"explanation,omitempty"`
+	// OracleMessage is what Oracle has said with its refusal, if anything. Only messages use it.
+	OracleMessage string `json:"explanation,omitempty"`
 }
 
 // An Initiator identifies the party that caused a login.
@@ -95,7 +95,7 @@ func (l Ledger) RefusedSince(at time.Time) bool {
 func (l Ledger) LastRefusalExplanation(match func(Charge) bool) string {
 	for _, c := range slices.Backward(l.Charges) {
 		if c.State == ChargeRefused && c.Reporter == nil && !c.Time.Before(l.UnblockedAt) && match(c) {
-			return c.Explanation
+			return c.OracleMessage
 		}
 	}
 	return ""

@@ -27,7 +27,7 @@ func (l Ledger) WithFutureTimesClamped(now time.Time) Ledger {
 		}
 		l.Charges[i].Time = now
 		if c.State != ChargePending { // the request has ended
-			l.Charges[i].Deadline = clock.Earlier(c.Deadline, now)
+			l.Charges[i].SendDeadline = clock.Earlier(c.SendDeadline, now)
 		}
 	}
 

@@ -13,7 +13,7 @@ func TestWithFutureTimesClamped(t *testing.T) {
 	t.Parallel()
 	p, ahead := defaultLimits, accounttest.Start.Add(5*8760*time.Hour)
 	at := func(state lockout.ChargeState, by lockout.Initiator, when time.Time) lockout.Ledger {
-		return lockout.Ledger{Charges: []lockout.Charge{{ID: "x", By: by, State: state, Time: when, Deadline: when.Add(30 * time.Second)}}}
+		return lockout.Ledger{Charges: []lockout.Charge{{ID: "x", By: by, State: state, Time: when, SendDeadline: when.Add(30 * time.Second)}}}
 	}
 
 	tests := map[string]struct {

@@ -20,7 +20,7 @@ func (l Ledger) ObservedDenial() Denial {
 	if status, fresh := l.FreshStatus(); fresh && status.Locked == oracle.Yes {
 		return DenyLocked
 	}
-	if left, known := l.AttemptsLeft(); known && left <= 1 {
+	if left, known := l.AttemptsBeforeLockout(); known && left <= 1 {
 		return DenyLastAttempt
 	}
 	return Allowed
@@ -32,9 +32,9 @@ func (l Ledger) AtLastAttempt(now time.Time) bool {
 	return l.ObservedDenial() == DenyLastAttempt && !l.inFlight(now)
 }
 
-// AttemptsLeft returns how many more refused logins would lock the account, allowing for the engine's logins since the lookup. It
+// AttemptsBeforeLockout returns how many more refused logins would lock the account, allowing for the engine's logins since the lookup. It
 // returns false if the directory does not count failures or never locks accounts.
-func (l Ledger) AttemptsLeft() (left int, known bool) {
+func (l Ledger) AttemptsBeforeLockout() (left int, known bool) {
 	status, fresh := l.FreshStatus()
 	threshold := status.Rules.LockAfter
 	if !fresh || status.FailedLoginCount == nil || threshold == nil || *threshold == 0 {
@@ -55,9 +55,9 @@ func (l Ledger) ForeignFailures() int {
 	return max(0, *status.FailedLoginCount-l.Observation.PriorChargeCount)
 }
 
-// PredictsRefusal reports whether the directory shows that the next login would be refused. That is always so for an inactive user.
+// DirectoryPredictsRefusal reports whether the directory shows that the next login would be refused. That is always so for an inactive user.
 // Other problems count only after a login has been refused, because some pods accept an expired password.
-func (l Ledger) PredictsRefusal() bool {
+func (l Ledger) DirectoryPredictsRefusal() bool {
 	status, fresh := l.FreshStatus()
 	if !fresh {
 		return false

@@ -14,7 +14,7 @@ func Allow(l Ledger, limits Limits, by Initiator, now time.Time) Decision {
 	}
 
 	byOperator := by == ByOperator || by == ByRelease
-	if spent := l.ConsecutiveFailuresAtMax(); spent || (by == ByRelease && l.LastAttemptByReaderReports()) {
+	if spent := l.ConsecutiveFailuresAtMax(); spent || (by == ByRelease && l.ReaderFailuresRiskLock()) {
 		denied := Decision{Denial: DenyRefusedInARow, IncludesReaderFailures: !spent}
 		// Tell operators when their budget allows a login again. Resetting the failure count does not refill that budget.
 		if byOperator {
@@ -27,11 +27,11 @@ func Allow(l Ledger, limits Limits, by Initiator, now time.Time) Decision {
 		return l.allowOperator(limits, now)
 	}
 	if by == ByRetry {
-		return l.allowRetry(limits, now)
+		return l.allowTransientFaultRetry(limits, now)
 	}
 
 	engine := l.allowEngine(limits, by, now)
-	hasNewPassword := l.MayTryNewPassword && by != BySettling && !l.PredictsRefusal()
+	hasNewPassword := l.MayTryNewPassword && by != BySettling && !l.DirectoryPredictsRefusal()
 	if engine.Denial != Allowed && hasNewPassword {
 		return l.allowNewPassword(limits, engine, now)
 	}
@@ -51,7 +51,7 @@ func (l Ledger) allowOperator(limits Limits, now time.Time) Decision {
 // allowEngine decides on a login that uses the engine's budget.
 func (l Ledger) allowEngine(limits Limits, by Initiator, now time.Time) Decision {
 	switch {
-	case l.PredictsRefusal():
+	case l.DirectoryPredictsRefusal():
 		return Decision{Denial: DenyAccountUnable}
 	case l.BudgetSpentByUnanswered(limits, now):
 		return Decision{Denial: DenyUnansweredTooOften}
@@ -74,9 +74,9 @@ func (l Ledger) allowEngine(limits Limits, by Initiator, now time.Time) Decision
 	}
 }
 
-// allowRetry decides on the extra login that shows whether a fault was transient. It denies a retry that could use up the engine's budget,
+// allowTransientFaultRetry decides on the extra login that shows whether a fault was transient. It denies a retry that could use up the engine's budget,
 // because the engine would then wait for an operator if the retry got no answer.
-func (l Ledger) allowRetry(limits Limits, now time.Time) Decision {
+func (l Ledger) allowTransientFaultRetry(limits Limits, now time.Time) Decision {
 	if len(l.Charges)+l.ReaderFailures+1 >= limits.LoginFailureBudget {
 		return Decision{Denial: DenyHeldForPerson}
 	}
@@ -112,11 +112,11 @@ const (
 func (l Ledger) InFlightUntil(now time.Time) time.Time {
 	var end time.Time
 	for _, c := range l.Charges {
-		fromWrongClock := c.Deadline.After(now.Add(maxInFlight))
+		fromWrongClock := c.SendDeadline.After(now.Add(maxInFlight))
 		if c.State == ChargeRefused || fromWrongClock {
 			continue
 		}
-		if at := c.Deadline.Add(loginMargin); at.After(end) {
+		if at := c.SendDeadline.Add(loginMargin); at.After(end) {
 			end = at
 		}
 	}

@@ -138,7 +138,7 @@ func TestAllow(t *testing.T) {
 		"a charge of a clock that was years ahead bars nobody": {
 			ledger: lockout.Ledger{Charges: []lockout.Charge{{
 				By: lockout.ByEngine, State: lockout.ChargePending, Time: accounttest.Start.Add(5 * 8760 * time.Hour),
-				Deadline: accounttest.Start.Add(5*8760*time.Hour + time.Minute),
+				SendDeadline: accounttest.Start.Add(5*8760*time.Hour + time.Minute),
 			}}},
 			policy: byDefault, by: lockout.ByOperator, want: lockout.Decision{ChargeTo: lockout.ByOperator, PingFirst: true},
 		},
@@ -158,7 +158,7 @@ func TestNewPasswordIsTriedOnlyOnce(t *testing.T) {
 	refused := lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused}
 	l := accounttest.Spent(refused, refused).AfterPasswordWrite("", defaultLimits, accounttest.Start)
 	now := accounttest.Start.Add(time.Minute)
-	c := lockout.Charge{ID: "x", By: lockout.ByOperator, Time: now, Deadline: now.Add(time.Second)}
+	c := lockout.Charge{ID: "x", By: lockout.ByOperator, Time: now, SendDeadline: now.Add(time.Second)}
 	l = l.WithCharge(c).AfterFailedLogin(c, lockout.ChargeRefused, now)
 	if got := lockout.Allow(l, defaultLimits, lockout.ByEngine, now.Add(time.Minute)); got.Denial != lockout.DenyHeldForPerson {
 		t.Errorf("after its refusal the guard says %+v", got)
@@ -184,7 +184,7 @@ func TestRefundKeepsOtherCharges(t *testing.T) {
 	t.Parallel()
 	refused := lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused}
 	before := accounttest.Spent(refused)
-	after := before.WithCharge(lockout.Charge{ID: "x", By: lockout.ByEngine, Time: accounttest.Start, Deadline: accounttest.Start.Add(time.Second)}).
+	after := before.WithCharge(lockout.Charge{ID: "x", By: lockout.ByEngine, Time: accounttest.Start, SendDeadline: accounttest.Start.Add(time.Second)}).
 		WithoutCharge("x")
 	if len(after.Charges) != 1 || after.Charges[0].ID != "a" || len(before.Charges) != 1 {
 		t.Errorf("refunded: %+v, before: %+v", after, before)
@@ -239,7 +239,7 @@ func TestBudgetsHoldInEveryOrder(t *testing.T) {
 				}
 
 				for i, outcome := range steps {
-					c := lockout.Charge{ID: at.String(), By: decision.ChargeTo, Time: at, Deadline: at.Add(30 * time.Second)}
+					c := lockout.Charge{ID: at.String(), By: decision.ChargeTo, Time: at, SendDeadline: at.Add(30 * time.Second)}
 					next := outcome(l.WithCharge(c), c)
 					spentByEngine, spentByPeople := engine, people
 					if i < 3 && decision.ChargeTo == lockout.ByEngine {
@@ -392,7 +392,7 @@ func TestLastAttemptBeforeLockIsDenied(t *testing.T) {
 			for own := range 3 { // logins refused or unanswered since the lookup
 				l := accounttest.See(lockout.Ledger{}, withLockThreshold(attempts, lockAfter), accounttest.Start)
 				for i := range own {
-					l = l.WithCharge(lockout.Charge{ID: fmt.Sprint(i), By: lockout.ByEngine, Time: accounttest.Start, Deadline: accounttest.Start})
+					l = l.WithCharge(lockout.Charge{ID: fmt.Sprint(i), By: lockout.ByEngine, Time: accounttest.Start, SendDeadline: accounttest.Start})
 				}
 
 				bars := lockAfter > 0 && attempts+own+1 >= lockAfter
@@ -403,7 +403,7 @@ func TestLastAttemptBeforeLockIsDenied(t *testing.T) {
 					}
 				}
 
-				left, known := l.AttemptsLeft()
+				left, known := l.AttemptsBeforeLockout()
 				if known != (lockAfter > 0) || known && left != max(0, lockAfter-attempts-own) {
 					t.Errorf("%d of %d and %d own: %d left, known: %v", attempts, lockAfter, own, left, known)
 				}
@@ -416,20 +416,20 @@ func TestLastAttemptBeforeLockIsDenied(t *testing.T) {
 func TestAttemptsLeftCountsOwnChargesOnce(t *testing.T) {
 	t.Parallel()
 	l := accounttest.See(accounttest.Spent(accounttest.EngineRefused, accounttest.OperatorRefused), accounttest.Counted(2), accounttest.Start)
-	if left, _ := l.AttemptsLeft(); left != 3 {
+	if left, _ := l.AttemptsBeforeLockout(); left != 3 {
 		t.Errorf("2 of 5, both the engine's own: %d left", left)
 	}
 
 	now := accounttest.Start.Add(time.Minute)
-	c := lockout.Charge{ID: "x", By: lockout.ByOperator, Time: now, Deadline: now.Add(time.Second)}
+	c := lockout.Charge{ID: "x", By: lockout.ByOperator, Time: now, SendDeadline: now.Add(time.Second)}
 	l = l.WithCharge(c)
-	if left, _ := l.AttemptsLeft(); left != 2 {
+	if left, _ := l.AttemptsBeforeLockout(); left != 2 {
 		t.Errorf("with one under way: %d left", left)
 	}
-	if left, _ := l.WithoutCharge("x").AttemptsLeft(); left != 3 {
+	if left, _ := l.WithoutCharge("x").AttemptsBeforeLockout(); left != 3 {
 		t.Errorf("with that refunded: %d left", left)
 	}
-	if left, _ := l.AfterFailedLogin(c, lockout.ChargeRefused, now).AttemptsLeft(); left != 2 {
+	if left, _ := l.AfterFailedLogin(c, lockout.ChargeRefused, now).AttemptsBeforeLockout(); left != 2 {
 		t.Errorf("with that refused: %d left", left)
 	}
 }
@@ -438,13 +438,13 @@ func TestHoldOfLockedAndUnlockedAccount(t *testing.T) {
 	t.Parallel()
 	p, now := defaultLimits, accounttest.Start.Add(time.Minute)
 	hold := lockout.HoldOf(accounttest.See(accounttest.Spent(), accounttest.LockedView(), accounttest.Start), p, now)
-	if !hold.Held || !hold.Until.IsZero() || !hold.Since.IsZero() {
+	if !hold.Held || !hold.Until.IsZero() || !hold.FirstFailedLoginAt.IsZero() {
 		t.Errorf("locked: %+v", hold)
 	}
 
 	locked := accounttest.See(accounttest.Spent(accounttest.EngineRefused), accounttest.LockedView(), accounttest.Start)
 	l := accounttest.See(locked, accounttest.Counted(1), now)
-	want := lockout.Hold{Held: true, Since: accounttest.Start, Until: now.Add(p.UnlockDelay), RefusedLogins: 1}
+	want := lockout.Hold{Held: true, FirstFailedLoginAt: accounttest.Start, Until: now.Add(p.UnlockDelay), RefusedLogins: 1}
 	if diff := cmp.Diff(want, lockout.HoldOf(l, p, now)); diff != "" {
 		t.Errorf("hold after an unlock (-want +got):\n%s", diff)
 	}
@@ -461,7 +461,7 @@ func TestUnlockAllowsOneLogin(t *testing.T) {
 	inactive := accounttest.See(accounttest.Spent(accounttest.EngineRefused), accounttest.Uncounted(oracle.No), accounttest.Start)
 
 	active := accounttest.See(inactive, accounttest.Uncounted(oracle.Yes), accounttest.Start.Add(time.Hour))
-	c := lockout.Charge{ID: "x", By: lockout.ByEngine, Time: now, Deadline: now.Add(time.Second)}
+	c := lockout.Charge{ID: "x", By: lockout.ByEngine, Time: now, SendDeadline: now.Add(time.Second)}
 	for _, state := range []lockout.ChargeState{lockout.ChargeRefused, lockout.ChargeUnanswered} {
 		l := active.WithCharge(c).AfterFailedLogin(c, state, now)
 		if !l.UnblockedAt.IsZero() || lockout.Allow(l, p, lockout.ByEngine, now.Add(time.Hour)).Denial == lockout.Allowed {

@@ -9,16 +9,16 @@ import (
 
 // A Hold describes the guard's restrictions on an account, for its status.
 type Hold struct {
-	Held          bool
-	Since         time.Time // the first refusal since the last accepted login, even if Held is false
-	Until         time.Time // the engine's next try; zero while it waits for a person
-	RefusedLogins int       // logins in a row that Oracle refused
+	Held               bool
+	FirstFailedLoginAt time.Time // the first refusal since the last accepted login, even if Held is false
+	Until              time.Time // the engine's next try; zero while it waits for a person
+	RefusedLogins      int       // logins in a row that Oracle refused
 }
 
 // HoldOf returns the account's current hold. The account is held whenever the guard denies the engine a login, unless the only reason is
 // that another login is in flight.
 func HoldOf(l Ledger, limits Limits, now time.Time) Hold {
-	hold := Hold{Since: l.firstRefusal(), RefusedLogins: l.RefusedLogins()}
+	hold := Hold{FirstFailedLoginAt: l.firstRefusal(), RefusedLogins: l.RefusedLogins()}
 
 	decision := Allow(l.withoutInFlightToken(now), limits, ByEngine, now)
 	if decision.Denial == Allowed || decision.Denial == DenyInFlight {
@@ -27,8 +27,8 @@ func HoldOf(l Ledger, limits Limits, now time.Time) Hold {
 
 	hold.Held = true
 	hold.Until = decision.Until
-	if hold.Since.IsZero() && len(l.Charges) > 0 { // no login was refused, but some got no answer
-		hold.Since = l.Charges[0].Time
+	if hold.FirstFailedLoginAt.IsZero() && len(l.Charges) > 0 { // no login was refused, but some got no answer
+		hold.FirstFailedLoginAt = l.Charges[0].Time
 	}
 	return hold
 }
@@ -109,7 +109,7 @@ const outageDelay = time.Hour
 // returns zero unless a directory shows that the retry is safe.
 func (l Ledger) OutageRetryAt() time.Time {
 	status, fresh := l.FreshStatus()
-	left, limited := l.AttemptsLeft()
+	left, limited := l.AttemptsBeforeLockout()
 	switch {
 	case !fresh, !l.DirectoryCountedRefusal, status.Rules.LockAfter == nil: // the distance to a lock is not known
 		return time.Time{}

@@ -87,7 +87,7 @@ func WithOutcome(l Ledger, charge Charge, f oracle.SurveyResult, pinged bool, no
 		return l
 
 	case oracle.LoginRefused:
-		charge.Explanation = f.Cause.Detail
+		charge.OracleMessage = f.Cause.Detail
 		return l.AfterFailedLogin(charge, ChargeRefused, now)
 
 	case oracle.LoginUnanswered:
@@ -122,7 +122,7 @@ func (l Ledger) AfterFailedLogin(charge Charge, state ChargeState, now time.Time
 func (l Ledger) withFinishedCharge(charge Charge, state ChargeState, now time.Time) Ledger {
 	charge.State = state
 	charge.Time = now
-	charge.Deadline = clock.Earlier(charge.Deadline, now)
+	charge.SendDeadline = clock.Earlier(charge.SendDeadline, now)
 
 	l = l.WithoutCharge(charge.ID)
 	l.Charges = append(l.Charges, charge)

@@ -51,7 +51,7 @@ func TestFailedLoginShortensDeadline(t *testing.T) {
 func TestEveryLoginInFlightBlocksOthers(t *testing.T) {
 	t.Parallel()
 	long, short := accounttest.Login("x", accounttest.Start), accounttest.Login("y", accounttest.Start)
-	short.Deadline = accounttest.Start.Add(time.Second)
+	short.SendDeadline = accounttest.Start.Add(time.Second)
 	l := lockout.Ledger{}.WithCharge(long)
 
 	l = l.WithCharge(short)
@@ -210,7 +210,7 @@ func TestAcceptedLoginKeepsOnlyValidEvidence(t *testing.T) {
 		clean.Observation.LedgerRevision != 0 {
 		t.Errorf("a view that an accepted login confirms: %+v", l.Observation)
 	}
-	if left, known := clean.AfterAcceptedLogin().AttemptsLeft(); !known || left != 5 {
+	if left, known := clean.AfterAcceptedLogin().AttemptsBeforeLockout(); !known || left != 5 {
 		t.Errorf("%d left, known: %v", left, known)
 	}
 
@@ -226,7 +226,7 @@ func TestAcceptedLoginKeepsOnlyValidEvidence(t *testing.T) {
 				defaultLimits, accounttest.Start)
 		},
 	} {
-		if _, known := view().AfterAcceptedLogin().AttemptsLeft(); known {
+		if _, known := view().AfterAcceptedLogin().AttemptsBeforeLockout(); known {
 			t.Errorf("%s is evidence after an accepted login", name)
 		}
 	}

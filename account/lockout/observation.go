@@ -148,9 +148,9 @@ func (l Ledger) OnlyFromDirectory(directory string) Ledger {
 	return l
 }
 
-// NeedsSecondLookup reports whether to query the directory again after a login. That is needed if the last report is outdated, if a
+// NeedsLookupAfterLogin reports whether to query the directory again after a login. That is needed if the last report is outdated, if a
 // login has failed, or to learn whether the directory's failure count covers this user's logins.
-func (l Ledger) NeedsSecondLookup() bool {
+func (l Ledger) NeedsLookupAfterLogin() bool {
 	status, fresh := l.FreshStatus()
 	countUnproved := status.FailedLoginCount != nil && !l.DirectorySeesLogins
 	return !fresh || len(l.Charges) > 0 || countUnproved

@@ -358,7 +358,7 @@ func TestRulesSurviveLookupWithoutPolicy(t *testing.T) {
 	}
 
 	l = accounttest.See(l, withLockThreshold(4, 10), accounttest.Start.Add(2*time.Hour))
-	if left, _ := l.AttemptsLeft(); left != 6 {
+	if left, _ := l.AttemptsBeforeLockout(); left != 6 {
 		t.Errorf("with another policy %d are left", left)
 	}
 

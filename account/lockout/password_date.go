@@ -2,8 +2,8 @@ package lockout
 
 import "vault-plugin-secrets-oracle-financials/oracle"
 
-// WithPasswordDate returns the ledger after an accepted login, with the password date that the directory showed just before that login.
-func (l Ledger) WithPasswordDate(before Ledger) Ledger {
+// WithAcceptedPasswordDate returns the ledger after an accepted login, with the password date that the directory showed just before that login.
+func (l Ledger) WithAcceptedPasswordDate(before Ledger) Ledger {
 	if status, fresh := before.FreshStatus(); fresh {
 		l.AcceptedPasswordSetAt = status.PasswordSetAt
 	}

@@ -2,8 +2,8 @@ package lockout
 
 import "time"
 
-// A Report is an application's count of its own logins that Oracle may have counted as failed.
-type Report struct {
+// A ReaderReport is an application's count of its own logins that Oracle may have counted as failed.
+type ReaderReport struct {
 	Reporter
 	FailedLogins int // the logins that have failed in a row, or still wait for an answer
 	// PasswordTestRefused means that the application tested the password in place of the engine's check, and that Oracle refused it. The
@@ -30,7 +30,7 @@ type ReporterEntity struct {
 const maxChargesByReports = MaxLoginBudget
 
 // WithReaderReport records an application's report about a credential, and reports whether the ledger has changed.
-func (l Ledger) WithReaderReport(r Report, credential Subject, chargeID string, now time.Time) (next Ledger, changed bool) {
+func (l Ledger) WithReaderReport(r ReaderReport, credential Subject, chargeID string, now time.Time) (next Ledger, changed bool) {
 	if r.LoginAcceptedAgain {
 		changed = l.ReaderFailures > 0
 		l.ReaderFailures = 0
@@ -41,7 +41,7 @@ func (l Ledger) WithReaderReport(r Report, credential Subject, chargeID string, 
 	// could be the login that locks the account.
 	failures := r.FailedLogins
 	if r.PasswordTestRefused && len(l.Charges) < maxChargesByReports {
-		test := Charge{ID: chargeID, Subject: credential, By: ByEngine, Deadline: now, Reporter: &r.Reporter}
+		test := Charge{ID: chargeID, Subject: credential, By: ByEngine, SendDeadline: now, Reporter: &r.Reporter}
 		l = l.AfterFailedLogin(test, ChargeRefused, now)
 		failures-- // the new charge counts the refused test, so do not count it twice
 		changed = true
@@ -65,10 +65,10 @@ func (l Ledger) AtMaxWithReaderFailures() bool {
 	return l.ReaderFailures+len(l.Charges) >= MaxInARow
 }
 
-// LastAttemptByReaderReports reports whether the next failed login may lock the account: Oracle has refused a login, and the charges and
+// ReaderFailuresRiskLock reports whether the next failed login may lock the account: Oracle has refused a login, and the charges and
 // the failures that applications reported add up to MaxInARow or more. A higher sum does not prove a lock, because Oracle may not have
 // counted every failure. It returns false if the directory's own count can be trusted.
-func (l Ledger) LastAttemptByReaderReports() bool {
+func (l Ledger) ReaderFailuresRiskLock() bool {
 	return l.ReaderFailures > 0 && l.RefusedLogins() > 0 && l.ReaderFailures+len(l.Charges) >= MaxInARow && !l.hasTrustedDirectoryCount()
 }
 

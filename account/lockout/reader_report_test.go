@@ -11,19 +11,19 @@ import (
 func TestWithReaderReport(t *testing.T) {
 	t.Parallel()
 	two := lockout.Ledger{ReaderFailures: 2}
-	test := lockout.Report{FailedLogins: 3, PasswordTestRefused: true}
+	test := lockout.ReaderReport{FailedLogins: 3, PasswordTestRefused: true}
 
 	for name, tt := range map[string]struct {
 		before   lockout.Ledger
-		report   lockout.Report
+		report   lockout.ReaderReport
 		failures int
 		charges  string
 		changed  bool
 	}{
-		"a lower count":          {two, lockout.Report{FailedLogins: 1}, 2, "", false},
-		"a very high count":      {two, lockout.Report{FailedLogins: 50}, 3, "", true},
-		"cleared":                {two, lockout.Report{LoginAcceptedAgain: true}, 0, "", true},
-		"nothing to clear":       {lockout.Ledger{}, lockout.Report{LoginAcceptedAgain: true}, 0, "", false},
+		"a lower count":          {two, lockout.ReaderReport{FailedLogins: 1}, 2, "", false},
+		"a very high count":      {two, lockout.ReaderReport{FailedLogins: 50}, 3, "", true},
+		"cleared":                {two, lockout.ReaderReport{LoginAcceptedAgain: true}, 0, "", true},
+		"nothing to clear":       {lockout.Ledger{}, lockout.ReaderReport{LoginAcceptedAgain: true}, 0, "", false},
 		"a refused test":         {two, test, 2, "x", true},
 		"a test after two fails": {accounttest.HeldTwice, test, 3, "ab", true},
 	} {

@@ -67,8 +67,8 @@ func (l Ledger) PasswordReplacedAfter(at time.Time) bool {
 	return slices.ContainsFunc(l.ReplacedPasswords, func(r ReplacedPassword) bool { return r.Time.After(at) })
 }
 
-// WorkedEarlier reports whether Oracle accepted this password, and has accepted another one since.
-func (l Ledger) WorkedEarlier(fingerprint Fingerprint) bool {
+// AcceptedThenReplaced reports whether Oracle accepted this password, and has accepted another one since.
+func (l Ledger) AcceptedThenReplaced(fingerprint Fingerprint) bool {
 	return slices.ContainsFunc(l.ReplacedPasswords, func(r ReplacedPassword) bool { return r.Fingerprint == fingerprint })
 }
 

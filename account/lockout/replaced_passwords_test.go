@@ -62,7 +62,7 @@ func TestAfterCountReset(t *testing.T) {
 		}
 	}
 
-	pending := lockout.Charge{ID: "x", By: lockout.ByEngine, Time: accounttest.Start.Add(-5 * time.Hour), Deadline: accounttest.Start}
+	pending := lockout.Charge{ID: "x", By: lockout.ByEngine, Time: accounttest.Start.Add(-5 * time.Hour), SendDeadline: accounttest.Start}
 	if got := (lockout.Ledger{}).WithCharge(pending).AfterCountReset(p, accounttest.Start); len(got.Charges) != 1 {
 		t.Error("a login under way is forgotten")
 	}

@@ -41,7 +41,7 @@ func (l Ledger) chargesSinceToken() int {
 // farFromLock reports whether the account has enough attempts left to risk a refused token. It trusts the directory's failure count
 // only if the directory is known to record this user's logins.
 func (l Ledger) farFromLock() bool {
-	left, known := l.AttemptsLeft()
+	left, known := l.AttemptsBeforeLockout()
 	return known && l.DirectorySeesLogins && left > reservedAttempts
 }
 
@@ -76,7 +76,7 @@ func (l Ledger) WithTokenOutcome(charge Charge, login oracle.LoginResult, now ti
 // hold on password logins must stay visible while the token is in flight.
 func (l Ledger) withoutInFlightToken(now time.Time) Ledger {
 	isRunning := func(c Charge) bool {
-		return c.Token && c.State == ChargePending && now.Before(c.Deadline.Add(loginMargin))
+		return c.Token && c.State == ChargePending && now.Before(c.SendDeadline.Add(loginMargin))
 	}
 	if slices.ContainsFunc(l.Charges, isRunning) {
 		l.Charges = without(l.Charges, isRunning)
@@ -89,7 +89,7 @@ func (l Ledger) RefusedTokens() int {
 	return l.countCharges(func(c Charge) bool { return c.Token && c.State == ChargeRefused })
 }
 
-// TokenRefusedAtRelease reports whether the pod has refused a token that an operator's release sent, and has accepted none since.
-func (l Ledger) TokenRefusedAtRelease() bool {
+// HasRefusedReleaseToken reports whether the pod has refused a token that an operator's release sent, and has accepted none since.
+func (l Ledger) HasRefusedReleaseToken() bool {
 	return slices.ContainsFunc(l.Charges, func(c Charge) bool { return c.Token && c.By == ByOperator && c.State == ChargeRefused })
 }

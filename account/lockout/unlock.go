@@ -84,7 +84,7 @@ func (l Ledger) AsOf(limits Limits, now time.Time) Ledger {
 // withoutRetryAtLastAttempt cancels the retry that follows an unlock or a release, if that retry would use the account's last attempt. It
 // changes nothing while a login is in flight, because that login may be the retry.
 func (l Ledger) withoutRetryAtLastAttempt(now time.Time) Ledger {
-	if l.LastAttemptByReaderReports() && !l.inFlight(now) {
+	if l.ReaderFailuresRiskLock() && !l.inFlight(now) {
 		l.UnblockedAt = time.Time{}
 	}
 	return l
@@ -128,7 +128,7 @@ func (l Ledger) WithUnlockDelayAfterRefusal(before Ledger, limits Limits, releas
 
 // AwaitsRetryAfterUnlock reports whether the account was unlocked or released, and the engine's limits still allow the retry that follows.
 func (l Ledger) AwaitsRetryAfterUnlock(limits Limits) bool {
-	return !l.UnblockedAt.IsZero() && !l.EngineBudgetSpent(limits) && !l.ConsecutiveFailuresAtMax() && !l.LastAttemptByReaderReports()
+	return !l.UnblockedAt.IsZero() && !l.EngineBudgetSpent(limits) && !l.ConsecutiveFailuresAtMax() && !l.ReaderFailuresRiskLock()
 }
 
 // StillRefusedAfterRelease reports whether Oracle still refused the stored password UnlockDelay after an unlock or an operator's login.

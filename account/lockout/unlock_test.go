@@ -85,7 +85,7 @@ func TestRefusalAfterExpiredLockStaysCharged(t *testing.T) {
 			})
 			ledger := accounttest.SeeUnder(accounttest.Spent(accounttest.EngineRefused), shown, p, accounttest.Start)
 			tried := accounttest.Start.Add(35*time.Minute + p.UnlockDelay)
-			ledger.Charges = append(ledger.Charges, lockout.Charge{ID: "b", By: lockout.ByEngine, State: lockout.ChargeRefused, Time: tried, Deadline: tried})
+			ledger.Charges = append(ledger.Charges, lockout.Charge{ID: "b", By: lockout.ByEngine, State: lockout.ChargeRefused, Time: tried, SendDeadline: tried})
 			ledger.DirectorySeesLogins, ledger.DirectoryCountedRefusal = true, tt.counted
 
 			ledger = accounttest.SeeUnder(ledger, accounttest.Counted(tt.shown), p, tried.Add(time.Minute))
@@ -129,7 +129,7 @@ func TestAllowAfterLockExpires(t *testing.T) {
 	noDuration := accounttest.LockEndingAfter(lasts)
 	noDuration.Rules = oracle.PasswordAndLockRules{}
 
-	charge := lockout.Charge{ID: "x", By: lockout.ByEngine, Time: at(2 * time.Hour), Deadline: at(2 * time.Hour)}
+	charge := lockout.Charge{ID: "x", By: lockout.ByEngine, Time: at(2 * time.Hour), SendDeadline: at(2 * time.Hour)}
 	var (
 		shown      = observe(accounttest.Spent(), accounttest.LockEndingAfter(lasts))
 		refused    = shown.WithCharge(charge).AfterFailedLogin(charge, lockout.ChargeRefused, charge.Time)

@@ -34,8 +34,8 @@ const (
 	enableSignerAction // enables a signer; the step for it already says that this needs an administrator
 )
 
-// plainAction returns an action of the kind otherAction, for a command that no code has to recognize later.
-func plainAction(command string) action { return action{kind: otherAction, command: command} }
+// unclassifiedAction returns an action of the kind otherAction, for a command that no code has to recognize later.
+func unclassifiedAction(command string) action { return action{kind: otherAction, command: command} }
 
 // commandPrefix precedes a command in a sentence.
 const commandPrefix = ", run `"
@@ -107,11 +107,11 @@ func (t commandTarget) adopt(fields ...string) action {
 	return a
 }
 
-// store returns the action that asks for a new secret and stores it.
-func (t commandTarget) store() action { return plainAction(t.storeSecretCommand()) }
+// storeSecretAction returns the action that asks for a new secret and stores it.
+func (t commandTarget) storeSecretAction() action { return unclassifiedAction(t.storeSecretCommand()) }
 
-// storeUnverified returns the action that asks for a new secret and stores it without a login.
-func (t commandTarget) storeUnverified() action {
+// storeWithoutLoginAction returns the action that asks for a new secret and stores it without a login.
+func (t commandTarget) storeWithoutLoginAction() action {
 	return action{kind: storeUnverifiedAction, standby: t.standby, command: t.storeSecretCommand(skipVerifyField)}
 }
 
@@ -120,15 +120,15 @@ func (t commandTarget) storeSecretCommand(fields ...string) string {
 	return shell.WithSecret("New "+strings.ReplaceAll(t.secretField, "_", " "), patch)
 }
 
-// storeFile returns the action that stores a secret from a file. Unlike the command of store, it is short enough to fit into a sentence.
-func (t commandTarget) storeFile() action { return t.patch(t.secretField + "=@FILE") }
+// storeFromFileAction returns the action that stores a secret from a file. Unlike the command of store, it is short enough to fit into a sentence.
+func (t commandTarget) storeFromFileAction() action { return t.patch(t.secretField + "=@FILE") }
 
 func (t commandTarget) patch(fields ...string) action {
-	return plainAction(t.mount.Patch(t.entryPath, fields...))
+	return unclassifiedAction(t.mount.Patch(t.entryPath, fields...))
 }
 
 func (t messageInput) checkCommand() action {
-	return plainAction(t.Mount.Write("check/" + t.Integration.Name))
+	return unclassifiedAction(t.Mount.Write("check/" + t.Integration.Name))
 }
 
 func rotateCommand(s account.Snapshot) action {

@@ -32,12 +32,12 @@ func checkAdvice(t *testing.T, v wording.ExplainedVerdict) {
 	}
 
 	switch {
-	case v.Action == changePassword:
+	case v.RepairCommand == changePassword:
 		if v.Reason != account.ReasonDisabledInVault && !strings.Contains(v.Warnings[0], "password=-") {
 			t.Errorf("%s: people without the agent get no command: %q", v.Reason, v.Warnings)
 		}
-	case v.Action != "" && (!wholeLine.MatchString(v.Action) || strings.Contains(v.Action, "FILE")):
-		t.Errorf("%s: the action cannot be pasted: %q", v.Reason, v.Action)
+	case v.RepairCommand != "" && (!wholeLine.MatchString(v.RepairCommand) || strings.Contains(v.RepairCommand, "FILE")):
+		t.Errorf("%s: the action cannot be pasted: %q", v.Reason, v.RepairCommand)
 	}
 	for _, command := range inBackticks.FindAllStringSubmatch(strings.Join(v.Warnings, " "), -1) {
 		if !wholeLine.MatchString(command[1]) {
@@ -64,8 +64,8 @@ func TestDisabledIntegrationWithRefusedPasswordIsNotJustEnabled(t *testing.T) {
 		s.Integration.Disabled = true
 		v := wording.Explain(s.WithMount("erp/"), accounttest.Start.Add(tt.Age))
 		checkAdvice(t, v)
-		if s.Refusal().Refused && strings.Contains(v.Action, "integrations/gl disabled=false") {
-			t.Errorf("%s: the action is %s", name, v.Action)
+		if s.Refusal().Refused && strings.Contains(v.RepairCommand, "integrations/gl disabled=false") {
+			t.Errorf("%s: the action is %s", name, v.RepairCommand)
 		}
 	}
 }
@@ -83,7 +83,7 @@ func TestEveryProblemHasShortMessageAndAction(t *testing.T) {
 		if v.Severity != account.SeverityOK && !s.Integration.Rotation.IsStandbyAccount && !effect.MatchString(v.Message) {
 			t.Errorf("%s: the message does not begin with the effect on applications: %q", name, v.Message)
 		}
-		if v.Action == "" && v.Severity != account.SeverityOK && !slices.Contains(withoutAction, v.Reason) {
+		if v.RepairCommand == "" && v.Severity != account.SeverityOK && !slices.Contains(withoutAction, v.Reason) {
 			t.Errorf("%s: %s has no action: %q", name, v.Reason, v.Message)
 		}
 	}
@@ -95,7 +95,7 @@ func TestChangePasswordStaysTheActionUntilItHasFinished(t *testing.T) {
 		s := snapshotWith(changes{accounttest.WithPause(accounttest.Shortly + pauseLeft)})
 		s.Integration.Disabled = true
 		s.Integration.PauseReason = "somebody is running change-password"
-		if v := wording.Explain(s, accounttest.Start.Add(accounttest.Shortly)); v.Action != changePassword {
+		if v := wording.Explain(s, accounttest.Start.Add(accounttest.Shortly)); v.RepairCommand != changePassword {
 			t.Errorf("with %s of the pause left: %s", pauseLeft, adviceText(t, v))
 		}
 	}
@@ -121,7 +121,7 @@ func TestVaultCommandStaysWhereChangePasswordWouldDeclineOrHarm(t *testing.T) {
 		"an unfinished rotation":        {changes{accounttest.InPhase(account.PhaseUnresolved)}, false},
 	} {
 		v := wording.Explain(snapshotWith(tt.changes), now)
-		if (v.Action == changePassword) != tt.guided || !strings.Contains(adviceText(t, v), "password=-") {
+		if (v.RepairCommand == changePassword) != tt.guided || !strings.Contains(adviceText(t, v), "password=-") {
 			t.Errorf("%s: %s", name, adviceText(t, v))
 		}
 	}

@@ -61,10 +61,10 @@ func (t messageInput) withManualPasswordRepair(d diagnosis, steps string, a acti
 // withManualChangeBeforeExpiry returns d with the steps to change a password by hand while it still works. They include no unlock.
 func (t messageInput) withManualChangeBeforeExpiry(d diagnosis) diagnosis {
 	if t.Integration.Rotation.IsStandbyAccount {
-		return d.do(sentence(setAndStore), t.target().store())
+		return d.do(sentence(setAndStore), t.target().storeSecretAction())
 	}
 	steps := t.stopApplicationsClause() + ", set a new password in Fusion, store it, also in applications that keep a copy, and start them again"
-	return t.withChangePasswordCommand(d.do(sentence(steps), t.target().store()))
+	return t.withChangePasswordCommand(d.do(sentence(steps), t.target().storeSecretAction()))
 }
 
 // withChangePasswordCommand returns d with change-password in place of its step, if that command helps.
@@ -145,9 +145,9 @@ func (t messageInput) unlockStep() string {
 func (t messageInput) storeCommand() action {
 	if t.Ledger.ShowsLockedOrInactive() || t.Ledger.AtLastAttempt(t.now) || t.Ledger.ConsecutiveFailuresAtMax() ||
 		t.Ledger.WaitsAfterUnlock(t.Policy.Limits, t.now) {
-		return t.target().storeUnverified()
+		return t.target().storeWithoutLoginAction()
 	}
-	return t.target().store()
+	return t.target().storeSecretAction()
 }
 
 // obsoletePasswordCause returns a clause that says why no unlock or release can make the stored password work, or "" if one may.
@@ -230,7 +230,7 @@ func (t messageInput) disabled() diagnosis {
 	const cause = "The integration is disabled in Vault"
 	const storeFirst = cause + "; store any changed password before you enable it."
 	enable := t.target().patch("disabled=false")
-	change := plainAction(t.Mount.ChangePassword(t.Integration.Name))
+	change := unclassifiedAction(t.Mount.ChangePassword(t.Integration.Name))
 
 	switch {
 	case t.Integration.NoPassword:
@@ -245,14 +245,14 @@ func (t messageInput) disabled() diagnosis {
 	t.Integration.Disabled = false
 	password := inputFor(t.Snapshot, account.PasswordVerdict(t.Snapshot, t.now), t.now)
 	if password.record.LastLoginResult != account.LoginAccepted || t.PasswordState(t.now) != account.PasswordUsable {
-		return t.withDisabledCause(password.diagnoseWithSafeRepair(), storeFirst).note(offerCommandText("To enable it when the login works", enable))
+		return t.withIntegrationDisabledCause(password.diagnoseWithSafeRepair(), storeFirst).note(offerCommandText("To enable it when the login works", enable))
 	}
 	return because(cause+".").do("If the password was changed in Fusion, store the new one first; when it is safe, enable the integration.", enable)
 }
 
-// withDisabledCause adapts d, the diagnosis of a password, to a disabled integration. It puts cause first, and keeps it in the message at
+// withIntegrationDisabledCause adapts d, the diagnosis of a password, to a disabled integration. It puts cause first, and keeps it in the message at
 // any length.
-func (t messageInput) withDisabledCause(d diagnosis, cause string) diagnosis {
+func (t messageInput) withIntegrationDisabledCause(d diagnosis, cause string) diagnosis {
 	d = d.withLeadingCause(cause).withRequiredCause(cause).note(d.passwordLoginsEndedStep)
 	d.passwordLoginsEndedStep = ""
 	d.action = cmp.Or(d.action, t.checkCommand())

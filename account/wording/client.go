@@ -27,7 +27,7 @@ func (t messageInput) diagnoseClientSecretReason() diagnosis {
 	case account.ReasonClientSecretOld:
 		return because("By the policy's client_secret_max_age, the client secret is due for replacement on "+clock.Stamp(t.ClientSecretExpiry().Expiry)+".").
 			do("Regenerating it stops every copy at once, so choose a quiet time, and then store the new one here and in each connector.",
-				t.target().store())
+				t.target().storeSecretAction())
 	default:
 		return diagnosis{}
 	}
@@ -45,15 +45,15 @@ func (t messageInput) domainUnreachable() diagnosis {
 
 // domainUnreachableText returns the clause that says that the check in r got no answer from the client's identity domain.
 func domainUnreachableText(s account.Snapshot, r account.Record) string {
-	return fmt.Sprintf("the identity domain %s could not be queried for a token (%s)", oracle.Host(s.Integration.Client.DomainURL), r.CauseDetail)
+	return fmt.Sprintf("the identity domain %s could not be queried for a token (%s)", oracle.Host(s.Integration.Client.DomainURL), r.FailureDetail)
 }
 
 // clientTokenNotIssued returns the diagnosis for a client to which the identity domain issues no token. It quotes the domain's response,
 // because nothing else tells the possible causes apart.
 func (t messageInput) clientTokenNotIssued() diagnosis {
-	return because(fmt.Sprintf("The identity domain issues no token for the client %s (%s).", t.Integration.Username, t.record.CauseDetail)).
+	return because(fmt.Sprintf("The identity domain issues no token for the client %s (%s).", t.Integration.Username, t.record.FailureDetail)).
 		do("If somebody has regenerated its secret, store the new one here and in each connector. "+
-			"Otherwise, check that the application is active and has the scope.", t.target().store()).
+			"Otherwise, check that the application is active and has the scope.", t.target().storeSecretAction()).
 		note(offerCommandText("To test the stored secret after a repair", t.checkCommand()), "The engine tries again at each check, and at least every hour.")
 }
 

@@ -60,7 +60,7 @@ func (t messageInput) passwordLoginsEnded() diagnosis {
 		if !triesAgain && account.InUse(t.Usage.PasswordReadAt, t.now) {
 			d = t.withReleaseAlternative(d)
 		}
-		d = t.withRotationAlternative(d.note(t.singleUserRepairNote()))
+		d = t.withRotationAlternative(d.note(t.onlyThisUserRepairNote()))
 	}
 
 	if triesAgain {
@@ -95,10 +95,10 @@ func (t messageInput) withReleaseAlternative(d diagnosis) diagnosis {
 	return d.note(release.alternativeRepairText("To release the account"))
 }
 
-// singleUserRepairNote returns the repair for the case that Oracle rejects only this user's password, while other users of the pod still
+// onlyThisUserRepairNote returns the repair for the case that Oracle rejects only this user's password, while other users of the pod still
 // log in with theirs.
-func (t messageInput) singleUserRepairNote() string {
-	repair := t.withManualPasswordRepair(diagnosis{}, t.unlockStep()+"and store the valid password", t.target().storeFile())
+func (t messageInput) onlyThisUserRepairNote() string {
+	repair := t.withManualPasswordRepair(diagnosis{}, t.unlockStep()+"and store the valid password", t.target().storeFromFileAction())
 	return "If other users still log in by password, only this one needs a repair. " + repair.alternativeRepairText("To store the password")
 }
 
@@ -112,7 +112,7 @@ func (t messageInput) migrationNote() string {
 // newPasswordRefused reports whether Oracle refused at least two different passwords, or a password that the engine has just set.
 func (t messageInput) newPasswordRefused() bool {
 	r := t.Integration.Rotation
-	return len(t.Ledger.RejectedPasswords) > 1 || r.Refusals > 0 || r.Error == account.NotProved
+	return len(t.Ledger.RejectedPasswords) > 1 || r.NewPasswordRefusals > 0 || r.Error == account.NotProved
 }
 
 // migrationNoteIfTokensWork returns the advice to move to tokens if tokens work and Oracle has refused even a new password, but the verdict

@@ -105,7 +105,7 @@ func NewPasswordDenialText(o account.PasswordOwner, d lockout.Decision, side acc
 // offers a patch that can.
 func AdoptionDenialText(o account.PasswordOwner, d lockout.Decision, side account.Side) string {
 	return passwordWriteDenialText(o, d, side, func(field string) string {
-		return "run `" + ownerTarget(o, side).storeFile().command + " " + field + "`"
+		return "run `" + ownerTarget(o, side).storeFromFileAction().command + " " + field + "`"
 	})
 }
 

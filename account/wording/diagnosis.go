@@ -13,9 +13,9 @@ import (
 
 // Advice tells a person what is wrong with an integration, a directory or a signer, and how to repair it.
 type Advice struct {
-	Message  string   // the effect on applications, the cause and the next step, without commands
-	Action   string   // the safest repair as a shell command, or "" if no command helps
-	Warnings []string // the sentences that did not fit into Message, and those that offer other commands
+	Message       string   // the effect on applications, the cause and the next step, without commands
+	RepairCommand string   // the safest repair as a shell command, or "" if no command helps
+	Warnings      []string // the sentences that did not fit into Message, and those that offer other commands
 }
 
 const (
@@ -154,7 +154,7 @@ func (d diagnosis) advice() Advice {
 		if d.action.kind != noAction {
 			warnings = append(warnings, withoutAgentPrefix+d.alternativeRepairText("To store the password"))
 		}
-		d = d.do(cmp.Or(d.changePasswordStep, repairStep), plainAction(d.changePasswordCommand))
+		d = d.do(cmp.Or(d.changePasswordStep, repairStep), unclassifiedAction(d.changePasswordCommand))
 	}
 	if d.passwordLoginsEndedStep != "" && d.step != "" {
 		d.step = "Otherwise, " + lowerFirst(d.step)
@@ -203,7 +203,7 @@ func (d diagnosis) advice() Advice {
 			warnings = append(warnings, note)
 		}
 	}
-	return Advice{Message: message(), Action: d.action.command, Warnings: nonEmptyTexts(warnings)}
+	return Advice{Message: message(), RepairCommand: d.action.command, Warnings: nonEmptyTexts(warnings)}
 }
 
 func wordCount(text string) int { return strings.Count(text, " ") + 1 }

@@ -83,12 +83,12 @@ func diagnoseDirectory(d account.Directory, h account.DirectoryHealth, state acc
 		}
 		return directoryRefused(d, h, hold, detail, now)
 	case account.DirectoryForbidden:
-		return because(fmt.Sprintf("%s is not allowed to look users up or set their passwords%s.", d.User, detail)).
+		return because(fmt.Sprintf("%s is not allowed to look users up or set their passwords%s.", d.UserOrClientID, detail)).
 			do(sentence(RightsAdvice(d.Kind)), action{})
 	case account.DirectoryUnreachable: // handled after the switch
 	}
 
-	if h.Firewall {
+	if h.BlockedByFirewall {
 		return because("A firewall blocks the directory"+detail+".").do(sentence(firewallAdvice), action{})
 	}
 	return because("The directory did not respond"+detail+".").
@@ -117,13 +117,13 @@ func directoryExpiring(mount shell.Mount, name string, expiry, now time.Time) di
 	}
 	return because(fmt.Sprintf("Rotations need the own password of the directory %s, which by its age %s on %s.", name, verb, clock.Stamp(expiry))).
 		withEffect("Applications are not affected yet.").
-		do("Rotate it, or give the directory a policy that rotates it.", plainAction(mount.Write("directories/"+name+"/rotate")))
+		do("Rotate it, or give the directory a policy that rotates it.", unclassifiedAction(mount.Write("directories/"+name+"/rotate")))
 }
 
 // directoryRotating returns the diagnosis for a directory whose own password is being rotated.
 func directoryRotating(d account.Directory) diagnosis {
 	open := because(fmt.Sprintf("A rotation of the password of %s is not finished (rotation_phase %s), so the engine does not use this directory.",
-		d.User, d.Phase))
+		d.UserOrClientID, d.Phase))
 	if d.Phase == account.PhaseUnresolved {
 		return directoryTarget(d).withUnresolvedRotationRepair(open, true)
 	}
@@ -141,16 +141,16 @@ func directoryRefused(d account.Directory, h account.DirectoryHealth, hold locko
 	}
 
 	release := directoryTarget(d).release()
-	another := offerCommandText("To store another one", directoryTarget(d).storeFile())
+	another := offerCommandText("To store another one", directoryTarget(d).storeFromFileAction())
 	if h.StateOf(d) != account.DirectoryRejected {
-		return because(fmt.Sprintf("Logins of %s failed or got no response%s.", d.User, consequence)).
+		return because(fmt.Sprintf("Logins of %s failed or got no response%s.", d.UserOrClientID, consequence)).
 			do("If the stored secret is right, release the hold.", release).
 			note(another)
 	}
 
 	// A pod with an outage also rejects the login of a fusion directory, so the advice asks for the directory's password only after a
 	// second login has failed.
-	rejected := because(fmt.Sprintf("Oracle rejected the login of %s%s%s.", d.User, detail, consequence))
+	rejected := because(fmt.Sprintf("Oracle rejected the login of %s%s%s.", d.UserOrClientID, detail, consequence))
 	step := "Store the right secret."
 	switch {
 	case d.Kind != oracle.FusionDirectory, d.PasswordExpiry.Expired(now), d.PasswordsMayHaveEnded:
@@ -159,7 +159,7 @@ func directoryRefused(d account.Directory, h account.DirectoryHealth, hold locko
 	default:
 		step = "If the whole pod was failing, release the hold when it works. Otherwise, store the right secret."
 	}
-	return rejected.do(step, directoryTarget(d).store()).note(offerCommandText("If the stored one is right", release))
+	return rejected.do(step, directoryTarget(d).storeSecretAction()).note(offerCommandText("If the stored one is right", release))
 }
 
 // withDirectoryRemovalAdvice returns diagnosed with the repair for a pod without password logins, if the directory's

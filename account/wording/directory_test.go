@@ -17,7 +17,7 @@ func TestRemovingDirectoryIsAlternativeToItsRepair(t *testing.T) {
 	for _, state := range []account.DirectoryState{account.DirectoryRejected, account.DirectoryUnreachable} {
 		for _, refusals := range []int{2, lockout.MaxInARow} {
 			s := snapshotWith(changes{accounttest.WithRefusals(refusals)})
-			d := account.Directory{Name: "pod", ID: s.Integration.ID, Kind: oracle.FusionDirectory, User: "ADMIN", PasswordsMayHaveEnded: true}
+			d := account.Directory{Name: "pod", ID: s.Integration.ID, Kind: oracle.FusionDirectory, UserOrClientID: "ADMIN", PasswordsMayHaveEnded: true}
 			health := account.DirectoryHealth{State: state, Detail: "HTTP 401"}
 
 			message := wording.DirectoryStatusOf(d, health, s.Ledger, s.Policy, accounttest.Start.Add(account.Day)).Message
@@ -49,15 +49,15 @@ func TestActionForRejectedDirectory(t *testing.T) {
 		s := snapshotWith(changes{accounttest.WithRefusals(tt.refusals)})
 		tt.directory.ID = s.Integration.ID
 		got := wording.DirectoryStatusOf(tt.directory, account.DirectoryHealth{State: account.DirectoryRejected}, s.Ledger, s.Policy, now)
-		if !strings.Contains(got.Action, tt.want) {
-			t.Errorf("%s: got the action %q, want %q", name, got.Action, tt.want)
+		if !strings.Contains(got.RepairCommand, tt.want) {
+			t.Errorf("%s: got the action %q, want %q", name, got.RepairCommand, tt.want)
 		}
 	}
 }
 
 func TestDirectoryStatusOf(t *testing.T) {
 	t.Parallel()
-	fusion := account.Directory{Name: "idm", LoginRevision: 1, Kind: oracle.FusionDirectory, URL: "https://pod.example", User: "ADMIN"}
+	fusion := account.Directory{Name: "idm", LoginRevision: 1, Kind: oracle.FusionDirectory, URL: "https://pod.example", UserOrClientID: "ADMIN"}
 	domain := fusion
 	domain.Kind = oracle.IdentityDomain
 	of := func(s account.DirectoryState) account.DirectoryHealth {

@@ -29,18 +29,18 @@ func Explain(s account.Snapshot, now time.Time) ExplainedVerdict {
 func ExplainToken(s account.Snapshot, now time.Time) ExplainedVerdict {
 	v := account.TokenVerdict(s, now)
 	t := inputFor(s, v, now)
-	effect := cmp.Or(staleStateText(t.Snapshot, t.record, v), t.effect())
+	effect := cmp.Or(inconclusiveCheckText(t.Snapshot, t.record, v), t.effect())
 	return ExplainedVerdict{v, t.diagnoseReason().withEffect(effect).advice()}
 }
 
 // messageInput holds the facts from which the advice in a status is built.
 type messageInput struct {
 	account.Snapshot
-	record          account.Record
-	verdict         account.Verdict
-	now             time.Time
-	passwordUnused  bool   // whether applications read tokens, but not the password
-	currentUsername string // the pair's current user, if the diagnosis is about its standby and that is known
+	record              account.Record
+	verdict             account.Verdict
+	now                 time.Time
+	passwordUnused      bool   // whether applications read tokens, but not the password
+	pairCurrentUsername string // the pair's current user, if the diagnosis is about its standby and that is known
 }
 
 // inputFor returns the facts for a verdict about the password or the token.
@@ -59,7 +59,7 @@ func (t messageInput) diagnoseWithSafeRepair() diagnosis {
 	d := t.diagnoseReason()
 	repaired := t.withoutFutileLogin(t.withNearLockoutRepair(d))
 	if t.prefersRetirement() {
-		return t.withRetirementRepair(d).note(t.keepPasswordNote(repaired))
+		return t.withRetirementRepair(d).note(t.repairInsteadOfRetireNote(repaired))
 	}
 	return t.withPasswordLoginsEndAdvice(repaired)
 }
@@ -70,7 +70,7 @@ func (t messageInput) diagnose() diagnosis {
 	d := t.withStaleStatusCaveats(t.diagnoseWithSafeRepair().withEffect(t.effect()))
 	d.otherWarnings = t.otherWarnings()
 	return t.withDirectoryProblemNote(d.note(t.standbyExpiryNote(), t.migrationNoteIfTokensWork())).
-		note(t.releaseAllUsersNote(), t.outrankedProblemNote()).
+		note(t.releaseWholePodAdvice(), t.outrankedProblemNote()).
 		withAdminRequiredNotice(t.Mount)
 }
 
@@ -91,7 +91,7 @@ func (t messageInput) withStaleStatusCaveats(d diagnosis) diagnosis {
 	if t.StorageFailing && t.verdict.Severity != account.SeverityWarning {
 		d.notes = slices.Concat([]string{storageCause}, d.notes)
 	}
-	if failed := staleStateText(t.Snapshot, t.record, t.verdict); failed != "" {
+	if failed := inconclusiveCheckText(t.Snapshot, t.record, t.verdict); failed != "" {
 		d.effect = failed
 		d.action = cmp.Or(d.action, t.checkCommand())
 	}
@@ -150,7 +150,7 @@ func (t messageInput) withCountResetRepair(d diagnosis) diagnosis {
 		return t.withManualPasswordRepair(d, renewAndReset, t.target().adopt(countResetField)).caution(mayLockCause)
 	case t.record.LastLoginResult == account.LoginRefused && (!t.ApplicationsFollowRotations() || t.changePasswordReplacesRelease()) &&
 		!t.verdict.AboutTokens() && !t.firstTokenNeedsCountReset():
-		d = t.withFailedReleaseConditions(t.withManualPasswordRepair(d, resetCountClause+", and "+enterValid, t.target().adopt(countResetField))).
+		d = t.withRefusedReleaseCaveat(t.withManualPasswordRepair(d, resetCountClause+", and "+enterValid, t.target().adopt(countResetField))).
 			caution(mayLockCause)
 		// The stored password may be right although no person knows it, so offer a command that does not ask for it.
 		if t.ApplicationsFollowRotations() {
@@ -168,15 +168,15 @@ func (t messageInput) pauseText() string {
 	return fmt.Sprintf("Paused until %s: %s.", clock.Stamp(t.Integration.PausedUntil), t.Integration.PauseReason)
 }
 
-// releaseAllUsersNote returns a sentence with the command that resumes logins for all users of a pod, if an outage may have left this
+// releaseWholePodAdvice returns a sentence with the command that resumes logins for all users of a pod, if an outage may have left this
 // user's logins waiting for an operator. Otherwise it returns "".
-func (t messageInput) releaseAllUsersNote() string {
+func (t messageInput) releaseWholePodAdvice() string {
 	outage := slices.Contains([]account.Reason{account.ReasonLoginRefused, account.ReasonLoginUnanswered, account.ReasonTokenRefused}, t.verdict.Reason)
 	if !outage || !t.HeldIndefinitely(t.now) || t.PasswordLoginsEnded() {
 		return ""
 	}
 	return offerCommandText("If the whole pod had an outage that is over",
-		plainAction(t.Mount.Write("release", "server_url="+shell.Pod(t.Integration.ServerURL))))
+		unclassifiedAction(t.Mount.Write("release", "server_url="+shell.Pod(t.Integration.ServerURL))))
 }
 
 // scheduledStep is the step for an unverified password or token if the guard allows the next check.
@@ -269,7 +269,7 @@ func (t messageInput) unlocked() diagnosis {
 
 	until, waiting := t.Ledger.ActiveUnlockDelayEnd(t.Policy.Limits, t.now)
 	if waiting {
-		d = d.do(t.waitAfterUnlockStep(), t.checkCommand()).withFollowUpStep(t.retryText(until))
+		d = d.do(t.waitAfterUnlockStep(), t.checkCommand()).withFollowUpStep(t.retryAfterUnlockText(until))
 	} else {
 		d = d.do("The engine logs in with the next check, or at once if you release the hold.", t.target().release())
 	}
@@ -279,7 +279,7 @@ func (t messageInput) unlocked() diagnosis {
 		d = d.note(t.earlyReleaseNote())
 	}
 	return t.withRotationAlternative(
-		d.note(offerCommandText("If you know that the stored password is wrong", t.target().storeFile()), t.tryKnownPasswordsNote(false)))
+		d.note(offerCommandText("If you know that the stored password is wrong", t.target().storeFromFileAction()), t.tryKnownPasswordsNote(false)))
 }
 
 // waitAfterUnlockStep returns the step for the time in which Oracle may refuse logins after an unlock.
@@ -297,8 +297,8 @@ func (t messageInput) waitAfterUnlockStep() string {
 	return sentence(wait)
 }
 
-// retryText returns a sentence that says when the next login after an unlock takes place: at until, when the unlock delay ends.
-func (t messageInput) retryText(until time.Time) string {
+// retryAfterUnlockText returns a sentence that says when the next login after an unlock takes place: at until, when the unlock delay ends.
+func (t messageInput) retryAfterUnlockText(until time.Time) string {
 	when := "It tries at " + clock.Stamp(until)
 	if until.Before(t.Integration.PausedUntil) {
 		when = "Checks are paused, so run one at " + clock.Stamp(until)

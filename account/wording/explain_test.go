@@ -24,7 +24,7 @@ type messageCase struct {
 func adviceText(t *testing.T, v wording.ExplainedVerdict) string {
 	t.Helper()
 	checkAdvice(t, v)
-	return strings.Join(append([]string{v.Message, "<" + v.Action + ">"}, v.Warnings...), " ")
+	return strings.Join(append([]string{v.Message, "<" + v.RepairCommand + ">"}, v.Warnings...), " ")
 }
 
 func checkMessages(t *testing.T, tests map[string]messageCase) {
@@ -306,14 +306,16 @@ func TestRotationMessages(t *testing.T) {
 	previous := withRotation(func(r *account.RotationStatus) { r.HasPreviousPassword = true })
 	kept := withRotation(func(r *account.RotationStatus) { r.Candidates = 1 })
 	served := withRotation(func(r *account.RotationStatus) { r.NewPasswordServed = true })
-	refusedOnce := withRotation(func(r *account.RotationStatus) { r.Refusals, r.RefusedAt = 1, accounttest.Start.Add(150*time.Minute) })
+	refusedOnce := withRotation(func(r *account.RotationStatus) {
+		r.NewPasswordRefusals, r.NewPasswordRefusedAt = 1, accounttest.Start.Add(150*time.Minute)
+	})
 
 	refused := accounttest.WithLogin(account.LoginRefused)
 	unlockedNow := accounttest.WithLedger(lockout.Ledger{UnblockedAt: accounttest.Start.Add(170 * time.Minute)})
 	standbyLocked := accounttest.BesideStandby(accounttest.WithView(accounttest.LockedView()))
 	missedItsWindow := func(s *account.Snapshot) {
 		s.Integration.Rotation.Retry.Stopped = false
-		s.Record.Reported.Reason = account.ReasonRotationStopped
+		s.Record.ReportedState.Reason = account.ReasonRotationStopped
 	}
 	checkMessages(t, map[string]messageCase{
 		"not settled": {
@@ -447,7 +449,7 @@ func TestExpiringPasswordMessages(t *testing.T) {
 	way := withRotation(func(r *account.RotationStatus) { r.Method, r.AnyPasswordWorked = account.MethodDirectory, true })
 	monthly := func(s *account.Snapshot) {
 		accounttest.RotatesMonthly(s)
-		s.Integration.BecameCurrent = accounttest.Start.Add(55 * account.Day)
+		s.Integration.CredentialStoredAt = accounttest.Start.Add(55 * account.Day)
 	}
 
 	tests := map[string]struct {

@@ -29,8 +29,8 @@ func moduleName(m oracle.Module) string { return string(m) + " (" + m.Title() + 
 // privilegeAdvice is the repair for a module that answers 403.
 const privilegeAdvice = "grant the privilege, set probes to a resource that the user may read, or deselect the module"
 
-// ForbiddenModules lists the modules that answer 403, each with its resource and privilege.
-func ForbiddenModules(findings []oracle.Finding) string {
+// ForbiddenModulesText lists the modules that answer 403, each with its resource and privilege.
+func ForbiddenModulesText(findings []oracle.Finding) string {
 	var missing []string
 	for _, f := range findings {
 		if f.Result == oracle.NoPrivilege {
@@ -42,7 +42,7 @@ func ForbiddenModules(findings []oracle.Finding) string {
 
 // MissingPrivilegesAdvice lists the modules that answer 403, followed by Oracle's words and the repair. It returns "" if there are none.
 func MissingPrivilegesAdvice(findings []oracle.Finding) string {
-	if missing := ForbiddenModules(findings); missing != "" {
+	if missing := ForbiddenModulesText(findings); missing != "" {
 		return Paragraph(missing+".", QuoteForbidden(findings), strings.TrimSuffix(sentence(privilegeAdvice), "."))
 	}
 	return ""
@@ -57,7 +57,7 @@ func MissingAccessText(findings []oracle.Finding) string {
 		}
 	}
 
-	add("has no privilege for ", ForbiddenModules(findings))
+	add("has no privilege for ", ForbiddenModulesText(findings))
 	add("gets no rows from ", moduleNamesWithResult(findings, oracle.Empty))
 	add("finds no resource for ", moduleNamesWithResult(findings, oracle.Missing))
 	add("gets no usable response from ", moduleNamesWithResult(findings, oracle.ModuleInError))
@@ -65,7 +65,7 @@ func MissingAccessText(findings []oracle.Finding) string {
 }
 
 func (t messageInput) moduleForbidden() diagnosis {
-	return because(fmt.Sprintf("%s has no privilege for %s.", t.Integration.Username, ForbiddenModules(t.record.Modules))).
+	return because(fmt.Sprintf("%s has no privilege for %s.", t.Integration.Username, ForbiddenModulesText(t.record.Modules))).
 		withDefaultQuote(QuoteForbidden(t.record.Modules)).
 		do(sentence(privilegeAdvice), t.checkCommand())
 }
@@ -76,13 +76,13 @@ func (t messageInput) allModulesForbidden() diagnosis {
 		answers = "This pod has no REST resource for " + missing + ", and every other selected module returns 403"
 	}
 	return because(fmt.Sprintf("%s: %s has no privilege for %s.",
-		answers, t.Integration.Username, ForbiddenModules(t.record.Modules))).
+		answers, t.Integration.Username, ForbiddenModulesText(t.record.Modules))).
 		withDefaultQuote(QuoteForbidden(t.record.Modules)).
 		do(sentence(privilegeAdvice), t.checkCommand()).note(LocationAdvice, FileTransferAdvice)
 }
 
-// MissingModules lists the modules whose resources do not exist, each with the first path that was requested for it.
-func MissingModules(findings []oracle.Finding) string {
+// NotFoundModulesText lists the modules whose resources do not exist, each with the first path that was requested for it.
+func NotFoundModulesText(findings []oracle.Finding) string {
 	var missing []string
 	for _, f := range findings {
 		if f.Result == oracle.Missing {
@@ -93,7 +93,7 @@ func MissingModules(findings []oracle.Finding) string {
 }
 
 func (t messageInput) moduleMissing() diagnosis {
-	return because("This pod has no REST resource for "+MissingModules(t.record.Modules)+".").
+	return because("This pod has no REST resource for "+NotFoundModulesText(t.record.Modules)+".").
 		do("Deselect the module, or set probes to a resource that the pod has.", action{})
 }
 

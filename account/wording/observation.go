@@ -152,9 +152,9 @@ func (t messageInput) withDirectoryProblemNote(d diagnosis) diagnosis {
 		return d.note(excludedAccountText(t.Snapshot))
 	case t.Integration.DirectoryState == account.DirectoryRejected:
 		d = d.note(fmt.Sprintf("Oracle rejects the login of the directory %s.", directory))
-	case t.record.DirectorySilent && t.Integration.DirectoryState == account.DirectoryForbidden:
+	case t.record.DirectoryAnswerMissing && t.Integration.DirectoryState == account.DirectoryForbidden:
 		d = d.note(fmt.Sprintf("The directory %s lacks the rights to look users up.", directory))
-	case t.record.DirectorySilent:
+	case t.record.DirectoryAnswerMissing:
 		d = d.note(fmt.Sprintf("The directory %s did not respond at the last check.", directory))
 	case fresh && status.Found == oracle.No && t.record.LastLoginResult == account.LoginAccepted:
 		return d.note(fmt.Sprintf("The directory %s does not know this user, so it does not help here: name the directory that does.", directory))
@@ -191,7 +191,7 @@ func ObservedRefusalCauseText(l lockout.Ledger) string {
 		return directoryShowsText("the password must be changed first")
 	case status.Expired == oracle.Yes:
 		return directoryShowsText("the password has expired")
-	case account.BlamesPassword(status):
+	case account.SuggestsWrongPassword(status):
 		return "The directory shows no other problem, so the password is probably wrong."
 	}
 

@@ -21,7 +21,7 @@ func TestMessageNamesEveryWarningOfThePassword(t *testing.T) {
 	now := accounttest.Start.Add(80 * account.Day)
 	rotatesInTime := func(s *account.Snapshot) {
 		s.Policy.RotateBeforeExpiry = 2 * account.Day
-		s.Integration.BecameCurrent = accounttest.Start
+		s.Integration.CredentialStoredAt = accounttest.Start
 		s.Integration.Rotation = account.RotationStatus{Method: account.MethodSelf, AnyPasswordWorked: true}
 	}
 	paused := func(s *account.Snapshot) {
@@ -77,7 +77,7 @@ func TestEarlierOfTwoProblemsIsShownAndNamesLaterWarning(t *testing.T) {
 		}},
 		{"standby_trouble", accounttest.BesideStandby(accounttest.WithLogin(account.LoginRefused))},
 		{"token_trouble", tokens(time.Time{}, refuse)},
-		{"configuration_trouble", func(s *account.Snapshot) { s.ValidationMessages = []string{"A rule is broken."} }},
+		{"configuration_trouble", func(s *account.Snapshot) { s.RuleViolationMessages = []string{"A rule is broken."} }},
 		{"rotation_unconfirmed", func(s *account.Snapshot) {
 			s.Integration.Rotation.Phase, s.Integration.Rotation.SendDeadline = account.PhaseSent, now
 		}},

@@ -30,7 +30,7 @@ import (
 // setting it, the old password must still work.
 func (t messageInput) canRotate() bool {
 	r := t.Integration.Rotation
-	if t.RotationFutile(t.now) && r.Phase != account.PhaseUnverified { // a rotation that has begun must still be finished
+	if t.NewPasswordLikelyRefused(t.now) && r.Phase != account.PhaseUnverified { // a rotation that has begun must still be finished
 		return false
 	}
 	return t.Integration.Rotatable() && (r.Method == account.MethodDirectory || t.EffectiveRecord().LastLoginResult == account.LoginAccepted)
@@ -56,7 +56,7 @@ func (t messageInput) withRotationRepair(d diagnosis, step string) diagnosis {
 		step = "Finish the rotation that has begun, because no password can be stored before it ends."
 	case len(lacking) > 0:
 		return t.withStandbyAccessRepair(d, lacking)
-	case record.LastLoginResult == account.LoginAccepted && record.Failures > 0:
+	case record.LastLoginResult == account.LoginAccepted && record.InconclusiveCheckCount > 0:
 		return d.do("Check it again when the pod responds, because no login could verify a rotation now.", t.checkCommand())
 	}
 
@@ -96,7 +96,7 @@ func (t messageInput) storeManualPasswordNote() string {
 	if t.Integration.Rotation.Phase != account.PhaseIdle { // the engine stores no password while a rotation is unfinished
 		return ""
 	}
-	return offerCommandText("To store a password that was set by hand", t.target().storeFile())
+	return offerCommandText("To store a password that was set by hand", t.target().storeFromFileAction())
 }
 
 // withNewPasswordRepair returns d with the way to replace a password that expires or has expired. The given step is used only if the repair
@@ -118,7 +118,7 @@ func (t messageInput) pairUsers() (current, standby string) {
 	if t.Standby != nil {
 		return t.Integration.Username, t.Standby.Integration.Username
 	}
-	return cmp.Or(t.currentUsername, "the current account"), t.Integration.Username
+	return cmp.Or(t.pairCurrentUsername, "the current account"), t.Integration.Username
 }
 
 // pairRotationWithCopiesStep returns the step for rotating a pair if applications may keep their own copies of the user name and password.
@@ -167,7 +167,7 @@ func (t messageInput) withUnexplainedRefusalRepair(d diagnosis) diagnosis {
 		return t.withRotationAlternative(t.withManualPasswordRepair(d, first+enterValid, t.target().adopt()).note(right))
 	case t.changePasswordReplacesRelease(), t.changePasswordCommandHelps() && t.Ledger.AtMaxWithReaderFailures():
 		// change-password can keep the stored password, so it helps even if no person knows that password.
-		return t.withFailedReleaseConditions(t.withEnterPasswordRepair(d, first))
+		return t.withRefusedReleaseCaveat(t.withEnterPasswordRepair(d, first))
 	}
 	return t.withRotationAlternative(
 		t.withAdviceIfReleaseFailed(t.withStepsWhileAppsStopped(d, first+"release the hold", release)).note(t.storeManualPasswordNote()))
@@ -179,10 +179,10 @@ func (t messageInput) changePasswordReplacesRelease() bool {
 	return t.Ledger.ReleaseLoginRefused() && !t.Ledger.AwaitsRetryAfterUnlock(t.Policy.Limits) && t.changePasswordCommandHelps()
 }
 
-// withFailedReleaseConditions adapts d, a repair that asks for a password, to a managed integration whose release Oracle has rejected.
+// withRefusedReleaseCaveat adapts d, a repair that asks for a password, to a managed integration whose release Oracle has rejected.
 // Oracle may be rejecting only Vault, so the steps apply only if applications fail too. The command change-password states that condition
 // itself.
-func (t messageInput) withFailedReleaseConditions(d diagnosis) diagnosis {
+func (t messageInput) withRefusedReleaseCaveat(d diagnosis) diagnosis {
 	if !t.ApplicationsFollowRotations() || !t.changePasswordReplacesRelease() {
 		return d
 	}
@@ -237,7 +237,7 @@ func (t messageInput) withAdviceIfReleaseFailed(d diagnosis) diagnosis {
 func (t messageInput) pairRotationMayBreakApps() bool {
 	if r := t.Integration.Rotation; t.Standby == nil {
 		refusal := t.Refusal()
-		useless := refusal.Charged && refusal.Since().Before(r.LastRotatedAt) && !t.PastPasswordLoginsEnd(t.now)
+		useless := refusal.Charged && refusal.FirstRefusedAt().Before(r.LastRotatedAt) && !t.PastPasswordLoginsEnd(t.now)
 		return r.Phase == account.PhaseIdle && t.now.Before(r.LastRotatedAt.Add(account.MaxCredentialTTL)) && !useless
 	}
 	return slices.ContainsFunc(t.Standby.EffectiveRecord().Modules, func(f oracle.Finding) bool { return f.Result != oracle.Accessible })
@@ -301,7 +301,7 @@ func (t messageInput) tryKnownPasswordsNote(withStored bool) string {
 }
 
 func (t messageInput) expiring() diagnosis {
-	return t.withExpiringPasswordRepair(because(expiryCause(t.Integration.Username, t.ExpiryText(), t.ExpiryAndLockRules().MaxAgeUnenforced)))
+	return t.withExpiringPasswordRepair(because(expiryCause(t.Integration.Username, t.ExpiryTimeText(), t.ExpiryAndLockRules().MaxAgeUnenforced)))
 }
 
 // expiryCause returns the sentence about a password that expires, or that only reaches the policy's maximum age.

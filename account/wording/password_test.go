@@ -70,7 +70,7 @@ func TestActionForBadPassword(t *testing.T) {
 		for name, setup := range setups {
 			v := wording.Explain(snapshotWith(changes{withSetter}, setup.changes, tt.changes), accounttest.Start.Add(accounttest.Shortly))
 			want := tt.actions[setup.column]
-			if !strings.Contains(v.Action, want) {
+			if !strings.Contains(v.RepairCommand, want) {
 				t.Errorf("%s, %s: want the action %s, got %s", problem, name, want, adviceText(t, v))
 			}
 			if want != rotate && !strings.Contains(strings.Join(v.Warnings, " "), " fail, run `vault write -f "+rotate) {
@@ -87,7 +87,7 @@ func TestActionIsNoReleaseThatCouldLock(t *testing.T) {
 	t.Parallel()
 	s := snapshotWith(changes{withSetter, accounttest.RotatesMonthly, accounttest.WithRefusals(1), func(s *account.Snapshot) { s.Ledger.ReaderFailures = 3 }})
 	v := wording.Explain(s, accounttest.Start.Add(accounttest.Shortly))
-	if v.Action != changePassword || !strings.Contains(adviceText(t, v), "the repair is a rotation") {
+	if v.RepairCommand != changePassword || !strings.Contains(adviceText(t, v), "the repair is a rotation") {
 		t.Errorf("got %s", adviceText(t, v))
 	}
 }
@@ -96,7 +96,7 @@ func TestPolicyRefusalMakesStoringTheAction(t *testing.T) {
 	t.Parallel()
 	refused := withRotation(func(r *account.RotationStatus) { r.Error = account.PolicyRefused })
 	s := snapshotWith(changes{withSetter, rotatedBefore, refused, accounttest.WithView(accounttest.MustChangeView)})
-	if v := wording.Explain(s, accounttest.Start.Add(accounttest.Shortly)); v.Action != changePassword {
+	if v := wording.Explain(s, accounttest.Start.Add(accounttest.Shortly)); v.RepairCommand != changePassword {
 		t.Errorf("got %s", adviceText(t, v))
 	}
 }

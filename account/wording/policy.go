@@ -30,7 +30,7 @@ func ScheduleWarning(s account.Snapshot, now time.Time) string {
 	case s.PauseOutlastsPassword(now):
 		return fmt.Sprintf("the pause postpones the next rotation to %s, but the password expires on %s: "+
 			"shorten the pause, or rotate before it with `%s`",
-			clock.Stamp(s.NextRotation(now)), s.ExpiryText(), rotateCommand(s).command)
+			clock.Stamp(s.NextRotation(now)), s.ExpiryTimeText(), rotateCommand(s).command)
 	case p.RotateBeforeExpiry > 0, s.Expiry().IsZero(): // Rotations precede the expiry, or no expiry is known.
 		return ""
 	}
@@ -47,7 +47,7 @@ func rareRotationsWarning(s account.Snapshot, now time.Time) string {
 	switch {
 	case next.After(s.Expiry()):
 		return fmt.Sprintf("the password expires on %s, before the next rotation on %s%s",
-			s.ExpiryText(), clock.Stamp(next), advice)
+			s.ExpiryTimeText(), clock.Stamp(next), advice)
 	case gap >= life:
 		return fmt.Sprintf("a password expires after %s, but rotations are up to %s apart%s",
 			formatDuration(life), formatDuration(gap), advice)
@@ -63,13 +63,13 @@ func rareRotationsWarning(s account.Snapshot, now time.Time) string {
 	return ""
 }
 
-// RotationBlockedWarning returns a warning if a scheduled rotation is due, but does not run because Oracle refuses the password that it would
+// RefusalBlocksRotationWarning returns a warning if a scheduled rotation is due, but does not run because Oracle refuses the password that it would
 // replace. Otherwise it returns "".
-func RotationBlockedWarning(s account.Snapshot, now time.Time) string {
+func RefusalBlocksRotationWarning(s account.Snapshot, now time.Time) string {
 	if !s.RefusalBlocksRotation(now) {
 		return ""
 	}
-	if s.RotationFutile(now) {
+	if s.NewPasswordLikelyRefused(now) {
 		return "not rotated: " + RotationFailureText(s, account.PasswordNotOwn, now)
 	}
 	return "not rotated: " + RotationNotStartedText(s.Integration, account.PasswordNotOwn) + " with `" + rotateCommand(s).command + "`"
@@ -106,15 +106,15 @@ func LifetimeOverrideWarning(s account.Snapshot, now time.Time) string {
 		return ""
 	}
 
-	warning := accountLifetimeWarning(s, now)
+	warning := domainMaxAgeWarning(s, now)
 	if warning == "" && s.Standby != nil {
 		return LifetimeOverrideWarning(*s.Standby, now)
 	}
 	return warning
 }
 
-// accountLifetimeWarning returns the warning of LifetimeOverrideWarning for the account of s alone, and ignores its standby.
-func accountLifetimeWarning(s account.Snapshot, now time.Time) string {
+// domainMaxAgeWarning returns the warning of LifetimeOverrideWarning for the account of s alone, and ignores its standby.
+func domainMaxAgeWarning(s account.Snapshot, now time.Time) string {
 	p := s.Policy
 	rules := s.ExpiryAndLockRules()
 
@@ -160,7 +160,7 @@ func configurationTrouble(s account.Snapshot, now time.Time) diagnosis {
 	if cause := excludedAccountText(s); cause != "" {
 		d.causes = append(d.causes, cause)
 	}
-	for _, violation := range s.ValidationMessages {
+	for _, violation := range s.RuleViolationMessages {
 		if strings.Contains(violation, commandPrefix) {
 			d = d.note(s.Mount.Fill(violation))
 		} else {
@@ -168,8 +168,8 @@ func configurationTrouble(s account.Snapshot, now time.Time) diagnosis {
 		}
 	}
 
-	if s.Token != nil && s.Token.StandbyNotServed != nil {
-		d.causes = append(d.causes, fmt.Sprintf("After the next rotation the standby account gets no tokens, because %v.", s.Token.StandbyNotServed))
+	if s.Token != nil && s.Token.StandbyNotServedErr != nil {
+		d.causes = append(d.causes, fmt.Sprintf("After the next rotation the standby account gets no tokens, because %v.", s.Token.StandbyNotServedErr))
 	}
 	return d
 }

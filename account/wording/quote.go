@@ -27,8 +27,8 @@ func Quote(explanation string) string {
 	return quotePrefix + strings.TrimSuffix(strings.ReplaceAll(explanation, `"`, "'"), ".") + `".`
 }
 
-// QuotedIn returns the words of the first Quote in a message, or "" if it has none.
-func QuotedIn(message string) string {
+// QuotedOracleText returns the words of the first Quote in a message, or "" if it has none.
+func QuotedOracleText(message string) string {
 	_, rest, _ := strings.Cut(message, quotePrefix)
 	words, _, _ := strings.Cut(rest, `"`)
 	return words
@@ -76,7 +76,7 @@ func (t messageInput) oracleRefusalQuote() string {
 	case t.record.LastLoginResult != account.LoginRefused:
 		return ""
 	case t.verdict.AboutTokens():
-		return Quote(t.record.TokenExplanation)
+		return Quote(t.record.PodTokenRefusalText)
 	}
 	return Quote(t.OracleRefusalText())
 }

@@ -52,7 +52,7 @@ func (t messageInput) effect() string {
 
 	// For the other reasons, the state and the credential decide.
 	switch {
-	case v.Reason == account.ReasonStandbyTrouble && t.CopyExpiresSoon(t.now):
+	case v.Reason == account.ReasonStandbyTrouble && t.StandbyCopyExpiresSoon(t.now):
 		return "Applications with an outdated copy lose access."
 	case v.State.LoginWorks():
 		return stillWorkEffect
@@ -159,7 +159,7 @@ func (t messageInput) diagnosePodOrEngineReason() diagnosis {
 	case account.ReasonUnconfirmed:
 		return t.rotationUnconfirmed()
 	case account.ReasonRotationStopped:
-		d := t.stoppedRotating()
+		d := t.scheduledRotationFailed()
 		d.shortCause = sentence(t.shortWarningText())
 		return d
 	case account.ReasonStandbyTrouble:

@@ -15,11 +15,11 @@ type ReminderFacts struct {
 	Username        string
 	StandbyUsername string // empty unless the integration is a pair
 
-	Expiry        time.Time // zero if the password is replaced for another reason
-	StatusOKUntil time.Time // when the status begins to warn; zero if it has a problem already
-	OnlyMaxAge    bool      // Expiry is only the policy's maximum age; Oracle does not expire the password
-	AgeAssumed    bool      // the password's age is not known, so it may expire before Expiry
-	LoginWorks    bool
+	Expiry              time.Time // zero if the password is replaced for another reason
+	StatusOKUntil       time.Time // when the status begins to warn; zero if it has a problem already
+	ExpiresByPolicyOnly bool      // Expiry is only the policy's maximum age; Oracle does not expire the password
+	AgeAssumed          bool      // the password's age is not known, so it may expire before Expiry
+	LoginWorks          bool
 
 	CanRotate                   bool
 	ApplicationsFollowRotations bool
@@ -29,12 +29,12 @@ type ReminderFacts struct {
 	OmitChangePasswordCommand bool
 }
 
-// Cause returns the sentence about the expiry, or "" if there is none.
-func (r ReminderFacts) Cause() string {
+// ExpiryText returns the sentence about the expiry, or "" if there is none.
+func (r ReminderFacts) ExpiryText() string {
 	if r.Expiry.IsZero() {
 		return ""
 	}
-	return expiryCause(r.Username, clock.Stamp(r.Expiry)+account.OrEarlier(r.AgeAssumed), r.OnlyMaxAge)
+	return expiryCause(r.Username, clock.Stamp(r.Expiry)+account.OrEarlier(r.AgeAssumed), r.ExpiresByPolicyOnly)
 }
 
 // Advice returns the advice that the status will give for the expiry.
@@ -49,9 +49,9 @@ func (r ReminderFacts) Advice() Advice {
 		Rotation: account.RotationStatus{Pair: pair, Phase: account.PhaseIdle},
 	}
 
-	d := because(r.Cause())
+	d := because(r.ExpiryText())
 	if !r.StatusOKUntil.IsZero() {
-		d = because("The status stays ok until " + r.StatusOKUntil.UTC().Format(clock.DateLayout) + ". " + r.Cause())
+		d = because("The status stays ok until " + r.StatusOKUntil.UTC().Format(clock.DateLayout) + ". " + r.ExpiryText())
 	}
 	if r.LoginWorks {
 		d = d.withEffect(stillWorkEffect)

@@ -77,8 +77,8 @@ func (t messageInput) rotationUnconfirmed() diagnosis {
 		do(fmt.Sprintf("The engine finds out by itself, after %s at the latest.", clock.Stamp(t.RotationResumesAt(t.now))), action{})
 }
 
-// stoppedRotating returns the diagnosis for scheduled rotations that have failed, with the time of the next one if there is any.
-func (t messageInput) stoppedRotating() diagnosis {
+// scheduledRotationFailed returns the diagnosis for scheduled rotations that have failed, with the time of the next one if there is any.
+func (t messageInput) scheduledRotationFailed() diagnosis {
 	next := t.NextRotation(t.now)
 	if next.IsZero() {
 		return t.withFailedRotationRepair(because(fmt.Sprintf("The engine stopped rotating after %d failures in a row.",
@@ -92,10 +92,10 @@ func (t messageInput) stoppedRotating() diagnosis {
 // standbyExpiryText returns a sentence about the expiry of the standby's password, if that is near and an application may still use a copy
 // of the password. Otherwise it returns "".
 func (t messageInput) standbyExpiryText() string {
-	if !t.CopyExpiresSoon(t.now) || t.Standby.PasswordExpired(t.now) {
+	if !t.StandbyCopyExpiresSoon(t.now) || t.Standby.PasswordExpired(t.now) {
 		return ""
 	}
-	return "The standby's password expires on " + t.Standby.ExpiryText() + "."
+	return "The standby's password expires on " + t.Standby.ExpiryTimeText() + "."
 }
 
 // standbyExpiryNote returns standbyExpiryText, unless the message is about that expiry alone.
@@ -117,7 +117,7 @@ func (t messageInput) standbyTrouble() diagnosis {
 		return t.withStandbyAccessRepair(diagnosis{}, lacking)
 	}
 	other := inputFor(standby, account.Judge(standby, t.now), t.now)
-	other.currentUsername = t.Integration.Username
+	other.pairCurrentUsername = t.Integration.Username
 	d := other.diagnoseWithSafeRepair()
 	d.notes = nil // the standby's own status shows these notes
 	return d.withLeadingCause(fmt.Sprintf("The standby account %s stops the next rotation.", standby.Integration.Username))
@@ -150,7 +150,7 @@ func cannotSettleText(s account.Snapshot, now time.Time) string {
 // unlockWaitTextIfRefused returns a sentence that tells a person to wait for unlock_delay, if Oracle has rejected a rotation's new
 // password. Otherwise it returns "". The wait matters because the engine does not retry after a release that comes too early.
 func unlockWaitTextIfRefused(s account.Snapshot) string {
-	if s.Integration.Rotation.Refusals == 0 {
+	if s.Integration.Rotation.NewPasswordRefusals == 0 {
 		return ""
 	}
 	return unlockWaitText(s)

@@ -34,7 +34,7 @@ func RotationNotStartedText(i account.Integration, why account.RotationFailure) 
 func RotationFailureText(s account.Snapshot, why account.RotationFailure, now time.Time) string {
 	text := rotationFailureClause(why, s.Integration)
 	switch {
-	case (why == account.PasswordNotOwn || why == account.LoginsCharged) && s.RotationFutile(now):
+	case (why == account.PasswordNotOwn || why == account.LoginsCharged) && s.NewPasswordLikelyRefused(now):
 		return "Oracle rejects the stored password, and may have ended password logins"
 	case (why == account.NotProved || why == account.CurrentRefused) && s.SuspectsPasswordLoginsEnded(now):
 		return text + ", so Oracle may have ended password logins"
@@ -98,7 +98,7 @@ func rotationFailureClause(why account.RotationFailure, i account.Integration) s
 	case account.PodUnanswered:
 		return "the pod did not respond, so no login could verify a new password: check whether it is up, and whether Vault can reach it"
 	case account.DirectoryRefused:
-		return directoryRefusedText(i)
+		return setPasswordDeniedText(i)
 	case account.DirectoryForbids:
 		if i.ForeignPodErr != nil {
 			return i.ForeignPodErr.Error()
@@ -136,8 +136,8 @@ func rotationFailureClause(why account.RotationFailure, i account.Integration) s
 	return ""
 }
 
-// directoryRefusedText returns the rotationFailureClause for a request to set the password that Oracle did not allow.
-func directoryRefusedText(i account.Integration) string {
+// setPasswordDeniedText returns the rotationFailureClause for a request to set the password that Oracle did not allow.
+func setPasswordDeniedText(i account.Integration) string {
 	switch {
 	case i.DirectoryState == account.DirectoryRejected:
 		return fmt.Sprintf("Oracle rejects the directory's own password or secret: repair the directory %s first", i.Directory)

@@ -25,12 +25,12 @@ func SignerAdvice(mount shell.Mount, name string, s account.Signer, now time.Tim
 }
 
 func (s signerInput) checkCommand() action {
-	return plainAction(s.mount.Write("signers/" + s.name + "/check"))
+	return unclassifiedAction(s.mount.Write("signers/" + s.name + "/check"))
 }
 
 // certificateCommand returns the command that shows the certificate, and the steps to import it.
 func (s signerInput) certificateCommand() action {
-	return plainAction(s.mount.Read("signers/" + s.name + "/certificate"))
+	return unclassifiedAction(s.mount.Read("signers/" + s.name + "/certificate"))
 }
 
 // importStep is the step for the action that reads a signer's certificate.
@@ -135,11 +135,11 @@ func NoTrialUserAdvice(name string) string {
 }
 
 // TokenRequestFailureWarning describes a failed token request. The phase tells the reader which key signed the request.
-func TokenRequestFailureWarning(r account.KeyResult, phase account.KeyPhase) string {
+func TokenRequestFailureWarning(r account.KeyTokenRequestResult, phase account.KeyPhase) string {
 	if r.Refusal == oracle.NotRefused {
 		return "the identity domain could not be queried: " + account.AnswerText(r.Answer)
 	}
-	return fmt.Sprintf("the identity domain issued no token for the user %s with the %s key (%s)", r.User, phase, account.AnswerText(r.Answer))
+	return fmt.Sprintf("the identity domain issued no token for the user %s with the %s key (%s)", r.Username, phase, account.AnswerText(r.Answer))
 }
 
 // CertificateUpdateFailureText formats the domain's answer to a failed import or removal of a certificate, with advice on how to fix the cause.
@@ -206,12 +206,12 @@ func (s signerInput) diagnoseNextKey() diagnosis {
 	switch {
 	case !waits:
 		return diagnosis{}
-	case s.Directory != "" && s.DomainFull() && !next.Imported:
+	case s.Directory != "" && s.CertificateLimitReached() && !next.CertificateImported:
 		return is(fmt.Sprintf("is imported once an old one is removed, because a signer keeps at most %d in the domain", account.MaxCertificates))
 	case s.Directory != "" && next.DirectoryError != "":
 		return is("could not be imported by the directory "+s.Directory+" "+next.DirectoryError).
 			do("To import it by hand, read it and follow its steps.", s.certificateCommand())
-	case s.Directory != "" && next.Imported:
+	case s.Directory != "" && next.CertificateImported:
 		return is("was imported by the directory " + s.Directory).note(s.trialNote(next))
 	case s.Directory != "":
 		return is("is being imported by the directory " + s.Directory)

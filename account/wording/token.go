@@ -22,7 +22,7 @@ func (t messageInput) diagnoseSignerTokenReason() diagnosis {
 	case account.ReasonTokenDenied:
 		return t.tokenNotIssued()
 	case account.ReasonNotSigned:
-		return because(fmt.Sprintf("The signer %s cannot be used for this integration: %v.", t.Token.SignerName, t.Token.NotServed))
+		return because(fmt.Sprintf("The signer %s cannot be used for this integration: %v.", t.Token.SignerName, t.Token.NotServedErr))
 	case account.ReasonSignerDisabled:
 		return t.signer().disabled()
 	case account.ReasonSignerTrouble:
@@ -51,7 +51,7 @@ func (t messageInput) tokenNotIssued() diagnosis {
 	if !t.Integration.NoPassword {
 		step += " Before an unlock, " + t.stopFailingAppsClause() + " until the engine has logged in."
 	}
-	return because(fmt.Sprintf("The identity domain issues no token for %s (%s).", t.Integration.Username, t.record.CauseDetail)).
+	return because(fmt.Sprintf("The identity domain issues no token for %s (%s).", t.Integration.Username, t.record.FailureDetail)).
 		do(step, t.checkCommand()).
 		note("The engine tries again at each check, and at least every hour.")
 }
@@ -95,7 +95,7 @@ func (t messageInput) tokenRefused() diagnosis {
 		return d.do(step+" Only then release the hold.", t.target().releaseWithCountReset()).note(tokensHeldClause + ".")
 	case denial == lockout.DenyLastAttempt:
 		return d.do(step+" Stop the client whose logins fail, then lock and unlock the user.", t.checkCommand()).note(tokensHeldClause + ".")
-	case t.TokenChecksAwaitPassword():
+	case t.TokenChecksSuspended():
 		return d.do(step, t.target().release()).note("The engine tries again after the next login by password, or at once after a release.")
 	}
 

@@ -13,15 +13,15 @@ import (
 
 // noAnswer returns the diagnosis for a pod that gives no usable answer.
 func (t messageInput) noAnswer() diagnosis {
-	cause, next := podUnreachableClauses(t.verdict.Reason, t.Integration.ServerURL, t.record.CauseDetail)
+	cause, next := podUnreachableClauses(t.verdict.Reason, t.Integration.ServerURL, t.record.FailureDetail)
 	d := because(cause+".").do(sentence(next), t.checkCommand())
-	mayHaveNewCA := t.verdict.Reason == account.ReasonTLSFailure && unknownAuthority(t.record.CauseDetail)
+	mayHaveNewCA := t.verdict.Reason == account.ReasonTLSFailure && unknownAuthority(t.record.FailureDetail)
 	// Writing ca_cert directly needs the password, so offer a move, which does not.
 	if name := t.Integration.Name; mayHaveNewCA && !t.Integration.NoPassword {
 		permit := t.Mount.Write("moves/"+name, "server_url="+shell.Pod(t.Integration.ServerURL), "new_ca_cert=@FILE")
 		d = d.do("Check server_url; if the pod has a new CA, make a move with new_ca_cert.", d.action).
-			note(offerCommandText("To permit that move as an administrator", plainAction(permit)),
-				offerCommandText("To carry it out", plainAction(t.Mount.Write("move/"+name))))
+			note(offerCommandText("To permit that move as an administrator", unclassifiedAction(permit)),
+				offerCommandText("To carry it out", unclassifiedAction(t.Mount.Write("move/"+name))))
 	}
 
 	// Advise a release only for the password. Token checks resume by themselves, and a release would also send the password.
@@ -73,29 +73,29 @@ func podUnreachableSentence(reason account.Reason, serverURL, detail string) str
 	return cause + ": " + next + "."
 }
 
-// staleStateText returns the opening of a message if the last check got no usable answer but the status still shows the earlier
+// inconclusiveCheckText returns the opening of a message if the last check got no usable answer but the status still shows the earlier
 // state. That happens until failure_threshold checks have failed. Otherwise it returns "".
-func staleStateText(s account.Snapshot, r account.Record, v account.Verdict) string {
+func inconclusiveCheckText(s account.Snapshot, r account.Record, v account.Verdict) string {
 	if v.State == account.StateUnreachable || v.State == account.StatePaused || v.Severity == account.SeverityCritical {
 		return ""
 	}
 	// Use the token's record if r shows no failed check, or if the message for ReasonPasswordTrouble already describes the password's
 	// failure.
-	if r.Failures == 0 || r.Cause == "" || v.Reason == account.ReasonPasswordTrouble {
+	if r.InconclusiveCheckCount == 0 || r.FailureReason == "" || v.Reason == account.ReasonPasswordTrouble {
 		r = s.TokenRecord()
 	}
 
-	if r.Failures == 0 || r.Cause == "" || v.Reason == account.ReasonTokenTrouble {
+	if r.InconclusiveCheckCount == 0 || r.FailureReason == "" || v.Reason == account.ReasonTokenTrouble {
 		return ""
 	}
 
-	cause, _ := unreachableText(r.Cause, r.CauseDetail)
+	cause, _ := unreachableText(r.FailureReason, r.FailureDetail)
 	cause = oracle.Host(s.Integration.ServerURL) + " " + cause
 	if r.FailedAtDomain {
 		cause = "the identity domain could not be queried for a token"
 	}
-	if r.CauseDetail != "" {
-		cause += " (" + r.CauseDetail + ")"
+	if r.FailureDetail != "" {
+		cause += " (" + r.FailureDetail + ")"
 	}
 	return "The last check had no result, so the state is from before: " + cause + "."
 }
@@ -106,9 +106,9 @@ func checkFailureText(s account.Snapshot, r account.Record) string {
 		return domainUnreachableText(s, r) + ": " + DomainAdvice + "."
 	}
 	if r.FailedAtDomain {
-		return fmt.Sprintf("the identity domain could not be queried for a token (%s): look at the signer %s.", r.CauseDetail, s.Token.SignerName)
+		return fmt.Sprintf("the identity domain could not be queried for a token (%s): look at the signer %s.", r.FailureDetail, s.Token.SignerName)
 	}
-	return podUnreachableSentence(r.Cause, s.Integration.ServerURL, r.CauseDetail)
+	return podUnreachableSentence(r.FailureReason, s.Integration.ServerURL, r.FailureDetail)
 }
 
 // InconclusiveCheckText explains why a check that was requested at the given time left a password or the token unverified. It returns "" if
@@ -138,7 +138,7 @@ func InconclusiveCheckText(s account.Snapshot, side account.Side, since time.Tim
 		case r.LastCheck.Before(since):
 			return fmt.Sprintf("the check had no result for %s, which could not be sent now: to see why, run `%s`",
 				p.name, shell.AnyMount.Read("status/"+s.Integration.Name))
-		case r.Failures > 0:
+		case r.InconclusiveCheckCount > 0:
 			return fmt.Sprintf("the check had no result for %s: %s", p.name, checkFailureText(s, r))
 		}
 	}
@@ -257,12 +257,12 @@ func OutageMessage(reason account.Reason, serverURL string) string {
 
 // PodUnreachableMessage returns the message for a check that could not verify the login.
 func PodUnreachableMessage(f oracle.SurveyResult, serverURL string) string {
-	return podUnreachableSentence(account.ReasonOf(f.Cause.Outcome), serverURL, account.CauseText(f))
+	return podUnreachableSentence(account.UnreachableReasonOf(f.Cause.Outcome), serverURL, account.CauseText(f))
 }
 
 // DirectoryUnreachableMessage returns the message for a directory whose login could not be verified.
 func DirectoryUnreachableMessage(answer oracle.Answer, url string) string {
-	cause, _ := unreachableText(account.ReasonOf(answer.Outcome), account.AnswerText(answer))
+	cause, _ := unreachableText(account.UnreachableReasonOf(answer.Outcome), account.AnswerText(answer))
 	if text := account.AnswerText(answer); text != "" {
 		cause += " (" + text + ")"
 	}

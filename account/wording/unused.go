@@ -27,9 +27,9 @@ func (t messageInput) withRetirementRepair(d diagnosis) diagnosis {
 	return d.do("Retire the unused password, unless an application keeps a copy or reads it less than monthly.", t.retireCommand())
 }
 
-// keepPasswordNote returns a note that offers the given repair to people who want to keep the password instead of retiring it. It returns
+// repairInsteadOfRetireNote returns a note that offers the given repair to people who want to keep the password instead of retiring it. It returns
 // "" if that repair has no command, or also retires the password.
-func (t messageInput) keepPasswordNote(repair diagnosis) string {
+func (t messageInput) repairInsteadOfRetireNote(repair diagnosis) string {
 	if repair.action.kind == noAction || repair.action.kind == retireAction {
 		return ""
 	}

@@ -24,15 +24,15 @@ type passwordChange struct {
 	integration
 	person Person
 
-	wasAlreadyDisabled bool // the integration was disabled before this run began
-	verified           bool // Oracle has accepted the stored password in this run
-	enabledByThisRun   bool
+	wasAlreadyDisabled   bool // the integration was disabled before this run began
+	verified             bool // Oracle has accepted the stored password in this run
+	reenabledIntegration bool
 
 	// sawRefusalOrLock records that Oracle may have refused the password or locked the user. It is set if a status shows that, or if the
 	// person answers "keep", which suggests an unlock.
 	sawRefusalOrLock bool
 
-	locked        bool      // the directory has shown a lock, and the wait after its unlock has not begun
+	awaitsUnlock  bool      // the directory has shown a lock, and the wait after its unlock has not begun
 	unlockWaitEnd time.Time // until when Oracle may refuse the right password after an unlock, or zero
 
 	password             secret.Value
@@ -57,14 +57,14 @@ func ChangePassword(ctx context.Context, vault Vault, person Person, s estate.St
 	}
 
 	var err error
-	for next := step(c.introduce); next != nil && err == nil; {
+	for next := step(c.introduceAndConfirm); next != nil && err == nil; {
 		next, err = next(ctx)
 	}
 	return c.conclude(ctx, err)
 }
 
-// introduce shows what the change affects, and asks whether to begin.
-func (c *passwordChange) introduce(ctx context.Context) (step, error) {
+// introduceAndConfirm shows what the change affects, and asks whether to begin.
+func (c *passwordChange) introduceAndConfirm(ctx context.Context) (step, error) {
 	if err := c.load(ctx); err != nil {
 		return nil, err
 	}
@@ -75,12 +75,12 @@ func (c *passwordChange) introduce(ctx context.Context) (step, error) {
 	}
 
 	c.wasAlreadyDisabled = s.Disabled // an earlier run may have stopped halfway
-	c.noteRefusalOrLock()
+	c.recordRefusalOrLock()
 
 	c.person.ShowHeading("1. Stop applications")
 	c.sayf("%s is the user %s on %s.", c.name, c.settings.Username, s.ServerURL)
 	c.sayf("Recent readers in Vault: %s.", readerNames(s.Usage.RecentReaders(c.now())))
-	c.warnIfPasswordsEnded()
+	c.warnIfPasswordLoginsEnded()
 
 	if s.PasswordRefused {
 		c.sayf("Stop every application now, unless it uses the proxy: each login with the rejected password brings a lock closer.")
@@ -112,8 +112,8 @@ func (c *passwordChange) introduce(ctx context.Context) (step, error) {
 	return c.disableAndAwaitTTL, nil
 }
 
-// warnIfPasswordsEnded warns that a new password would not help, if the status shows that Oracle has ended password logins or may have.
-func (c *passwordChange) warnIfPasswordsEnded() {
+// warnIfPasswordLoginsEnded warns that a new password would not help, if the status shows that Oracle has ended password logins or may have.
+func (c *passwordChange) warnIfPasswordLoginsEnded() {
 	const useless = "A new password would not help then, and would end a valid one."
 	switch {
 	case c.status.PasswordLoginsMaybeEnded:
@@ -133,7 +133,7 @@ func (c *passwordChange) resume(ctx context.Context) (step, error) {
 	if end := c.storedUnlockWaitEnd(); !end.IsZero() && !c.refusedSince(end) {
 		c.unlockWaitEnd = end
 		c.person.ShowHeading(verifyStepTitle)
-		return c.waitOutUnlockDelay, nil
+		return c.verifyAfterUnlockDelay, nil
 	}
 
 	c.sayf(openFusionAdvice)
@@ -183,7 +183,7 @@ func readerNames(readers []estate.PasswordReader) string {
 // disableAndAwaitTTL disables the integration, and waits until applications that obey ttl have dropped the password.
 func (c *passwordChange) disableAndAwaitTTL(ctx context.Context) (step, error) {
 	c.person.ShowHeading("2. Wait until applications have dropped the old password")
-	if err := c.disable(ctx); err != nil {
+	if err := c.disableAndPause(ctx); err != nil {
 		return nil, err
 	}
 
@@ -217,7 +217,7 @@ func remainingCacheTime(s estate.Status, now time.Time) time.Duration {
 
 // showFusionInstructions says what to do in Fusion.
 func (c *passwordChange) showFusionInstructions(context.Context) (step, error) {
-	c.noteRefusalOrLock()
+	c.recordRefusalOrLock()
 
 	c.person.ShowHeading("3. Unlock the user or set the password in Fusion")
 	how := "with Reset Password"
@@ -241,7 +241,7 @@ func (c *passwordChange) showFusionInstructions(context.Context) (step, error) {
 // passwordExpiredOrReplaced reports whether the directory shows that the stored password has expired or was replaced.
 func (c *passwordChange) passwordExpiredOrReplaced() bool {
 	s := c.status
-	return s.DirectoryView.Expired || s.DirectoryView.MustChange || (s.PasswordReplaced != nil && *s.PasswordReplaced)
+	return s.DirectoryView.Expired || s.DirectoryView.MustChange || (s.DirectoryHasNewerPassword != nil && *s.DirectoryHasNewerPassword)
 }
 
 // askIfDoneInFusion waits until the person has finished in Fusion.
@@ -257,9 +257,9 @@ func (c *passwordChange) askIfDoneInFusion(ctx context.Context) (step, error) {
 		return c.disableAndAwaitTTL, nil
 	}
 
-	c.noteRefusalOrLock()
+	c.recordRefusalOrLock()
 	if answer == "keep" {
-		return c.keepStoredPassword, nil
+		return c.proceedWithStoredPassword, nil
 	}
 
 	c.passwordSetAt = c.now()
@@ -285,7 +285,7 @@ func (c *passwordChange) confirmAndEnable(ctx context.Context) (step, error) {
 	if err := c.enable(ctx); err != nil {
 		return nil, err
 	}
-	c.enabledByThisRun = true
+	c.reenabledIntegration = true
 	c.sayf("Restart Vault Agent where it is used. Start each application only when its copy has this password.")
 	return nil, nil
 }

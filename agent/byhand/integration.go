@@ -117,8 +117,8 @@ func (i *integration) patchKeepingDisabled(ctx context.Context, fields engine.Fi
 	return i.patch(ctx, fields)
 }
 
-// disable disables the integration. It also pauses the checks, because they would send the old password to Oracle.
-func (i *integration) disable(ctx context.Context) error {
+// disableAndPause disables the integration. It also pauses the checks, because they would send the old password to Oracle.
+func (i *integration) disableAndPause(ctx context.Context) error {
 	if err := i.refresh(ctx); err != nil {
 		return err
 	}

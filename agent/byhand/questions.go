@@ -39,7 +39,7 @@ func (c *passwordChange) choose(ctx context.Context, question string, words ...s
 			return "", err
 		}
 
-		for _, word := range expandAnswer(answer) {
+		for _, word := range choicesForAnswer(answer) {
 			if slices.Contains(words, word) {
 				return word, nil
 			}
@@ -48,8 +48,8 @@ func (c *passwordChange) choose(ctx context.Context, question string, words ...s
 	}
 }
 
-// expandAnswer returns the choices that a typed answer can mean. For example, "y" means "yes" or "done".
-func expandAnswer(answer string) []string {
+// choicesForAnswer returns the choices that a typed answer can mean. For example, "y" means "yes" or "done".
+func choicesForAnswer(answer string) []string {
 	word := strings.ToLower(strings.TrimSpace(answer))
 	switch word {
 	case "y", "yes":

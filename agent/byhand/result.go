@@ -45,7 +45,7 @@ func (c *passwordChange) conclude(ctx context.Context, err error) int {
 		return output.ExitCritical
 	}
 
-	if c.verified || c.enabledByThisRun {
+	if c.verified || c.reenabledIntegration {
 		return c.showFinalResult()
 	}
 
@@ -69,7 +69,7 @@ func (c *passwordChange) showFinalResult() int {
 		served = "an unverified password"
 	}
 	if s.Expiry != nil {
-		served += ", which expires on " + clock.Readable(*s.Expiry) + account.OrEarlier(s.ExpiryAssumed(clock.Now()))
+		served += ", which expires on " + clock.Readable(*s.Expiry) + account.OrEarlier(s.ExpiryFromAssumedAge(clock.Now()))
 	}
 	c.person.ShowHeading("Applications get " + served + ".")
 

@@ -37,7 +37,7 @@ func (c *passwordChange) storeVerified(ctx context.Context) (step, error) {
 
 	differed, err := c.store(ctx, true)
 	if err != nil {
-		return c.afterFailure(ctx, err)
+		return c.askAfterStoreFailure(ctx, err)
 	}
 	if !differed { // the engine does not verify an unchanged password, so test it separately
 		return c.testStored, nil
@@ -56,12 +56,12 @@ func (c *passwordChange) askThenStoreUnverified(ctx context.Context) (step, erro
 // storeUnverified stores the password without a login.
 func (c *passwordChange) storeUnverified(ctx context.Context) (step, error) {
 	if _, err := c.store(ctx, false); err != nil {
-		return c.afterFailure(ctx, err)
+		return c.askAfterStoreFailure(ctx, err)
 	}
 	c.sayf("The password is stored without a login.")
 
 	if c.inUnlockWait() {
-		return c.waitOutUnlockDelay, nil
+		return c.verifyAfterUnlockDelay, nil
 	}
 	return c.askHowToContinue, nil
 }
@@ -96,16 +96,16 @@ func (c *passwordChange) store(ctx context.Context, verify bool) (differed bool,
 	return differed, nil
 }
 
-// afterFailure shows why the entered password could not be stored, and asks the person how to continue.
-func (c *passwordChange) afterFailure(ctx context.Context, failure error) (step, error) {
+// askAfterStoreFailure shows why the entered password could not be stored, and asks the person how to continue.
+func (c *passwordChange) askAfterStoreFailure(ctx context.Context, failure error) (step, error) {
 	c.sayf("That failed: %s", strings.TrimSuffix(failure.Error(), usererror.FileHint))
 
 	dateAssumed := !c.sawRefusalOrLock && !c.wasAlreadyDisabled
 	if c.refresh(ctx) == nil {
-		c.noteRefusalOrLock()
+		c.recordRefusalOrLock()
 	}
 	if c.sawRefusalOrLock {
-		c.warnIfPasswordsEnded()
+		c.warnIfPasswordLoginsEnded()
 		c.sayf(stopBeforeUnlockAdvice)
 		if dateAssumed {
 			c.passwordSetAt = time.Time{}

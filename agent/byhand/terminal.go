@@ -30,7 +30,7 @@ type Terminal struct {
 	passwordReader *term.Terminal
 	// pending is the unfinished read of a line, or nil. A read that Wait has started cannot be cancelled when the countdown ends, so the
 	// next call of Ask takes its line.
-	pending <-chan input
+	pending <-chan readResult
 }
 
 // NewTerminal returns a Terminal that wraps text at width, unless that is 0. If redraw is set, it moves the cursor to update a countdown.
@@ -111,23 +111,23 @@ func (t *Terminal) Wait(ctx context.Context, length time.Duration) error {
 	return nil
 }
 
-// An input is the result of a read.
-type input struct {
+// A readResult is the result of a read.
+type readResult struct {
 	text string
 	err  error
 }
 
 // readInBackground calls read in a goroutine, because a signal does not interrupt it.
-func readInBackground(read func() (string, error)) <-chan input {
-	result := make(chan input, 1)
+func readInBackground(read func() (string, error)) <-chan readResult {
+	result := make(chan readResult, 1)
 	go func() {
 		text, err := read()
-		result <- input{text, err}
+		result <- readResult{text, err}
 	}()
 	return result
 }
 
-func (t *Terminal) nextLine() <-chan input {
+func (t *Terminal) nextLine() <-chan readResult {
 	if t.pending == nil {
 		t.pending = readInBackground(func() (string, error) { return t.lines.ReadString('\n') })
 	}
@@ -135,8 +135,8 @@ func (t *Terminal) nextLine() <-chan input {
 }
 
 // await returns the result of a read, unless ctx ends first.
-func (t *Terminal) await(ctx context.Context, result <-chan input) (string, error) {
-	var got input
+func (t *Terminal) await(ctx context.Context, result <-chan readResult) (string, error) {
+	var got readResult
 	select {
 	case got = <-result:
 		t.pending = nil

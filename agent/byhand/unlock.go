@@ -13,9 +13,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// noteRefusalOrLock records a refusal, a lock or an unlock that the current status shows. A later status may no longer show them: the
+// recordRefusalOrLock records a refusal, a lock or an unlock that the current status shows. A later status may no longer show them: the
 // reason of a disabled integration is always disabled_in_vault, and a directory shows a lock only until the unlock.
-func (c *passwordChange) noteRefusalOrLock() {
+func (c *passwordChange) recordRefusalOrLock() {
 	s := c.status
 	if s.PasswordRefused || s.RefusedLogins > 0 || s.Held || s.DirectoryView.Locked {
 		c.sawRefusalOrLock = true
@@ -23,7 +23,7 @@ func (c *passwordChange) noteRefusalOrLock() {
 
 	// A directory may still show a lock that has expired, so the lock counts only if the engine also holds the account indefinitely.
 	if s.DirectoryView.Locked && s.Held && s.HeldUntil == nil {
-		c.locked = true
+		c.awaitsUnlock = true
 	}
 	if s.Reason == account.ReasonUnlockedWaiting && s.HeldUntil != nil {
 		c.unlockWaitEnd = *s.HeldUntil
@@ -50,7 +50,7 @@ func (c *passwordChange) askIfRecentlyUnlocked(ctx context.Context) error {
 		return err
 	}
 
-	if c.locked && !unlocked {
+	if c.awaitsUnlock && !unlocked {
 		c.sayf("The directory has shown a lock. Unlock the user if it is still locked.")
 		if answer, err := c.choose(ctx, "Is that done?", "done", "quit"); answer != "done" {
 			return cmp.Or(err, context.Canceled) // quit ends the run as Ctrl-C does
@@ -61,7 +61,7 @@ func (c *passwordChange) askIfRecentlyUnlocked(ctx context.Context) error {
 	if unlocked {
 		// Round up to a whole second, because the end of the wait is stored in paused_until, which has no fractions of a second.
 		c.unlockWaitEnd = c.now().Add(c.unlockDelay + time.Second).Truncate(time.Second)
-		c.locked = false
+		c.awaitsUnlock = false
 	}
 	return nil
 }
@@ -71,11 +71,11 @@ func (c *passwordChange) recordUnlockWait(ctx context.Context) (step, error) {
 	if err := c.refresh(ctx); err != nil {
 		return nil, err
 	}
-	return c.waitOutUnlockDelay, c.patchKeepingDisabled(ctx, c.unlockPauseFields(c.unlockWaitEnd))
+	return c.verifyAfterUnlockDelay, c.patchKeepingDisabled(ctx, c.unlockPauseFields(c.unlockWaitEnd))
 }
 
-// waitOutUnlockDelay waits until Oracle accepts logins after an unlock, and then verifies the stored password.
-func (c *passwordChange) waitOutUnlockDelay(ctx context.Context) (step, error) {
+// verifyAfterUnlockDelay waits until Oracle accepts logins after an unlock, and then verifies the stored password.
+func (c *passwordChange) verifyAfterUnlockDelay(ctx context.Context) (step, error) {
 	if err := c.refresh(ctx); err != nil {
 		return nil, err
 	}
@@ -108,7 +108,7 @@ func (c *passwordChange) waitOutUnlockDelay(ctx context.Context) (step, error) {
 		return nil, err
 	}
 	c.unlockWaitEnd = time.Time{}
-	c.locked = false
+	c.awaitsUnlock = false
 	return c.verify(ctx, true)
 }
 

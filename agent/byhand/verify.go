@@ -13,9 +13,9 @@ import (
 // verifyStepTitle is the title of the fourth step if no password has to be entered.
 const verifyStepTitle = "4. Verify the password that is stored in Vault"
 
-// keepStoredPassword handles the answer "keep". It goes on to test the stored password, unless the directory shows that this password has
+// proceedWithStoredPassword handles the answer "keep". It goes on to test the stored password, unless the directory shows that this password has
 // expired or was replaced.
-func (c *passwordChange) keepStoredPassword(context.Context) (step, error) {
+func (c *passwordChange) proceedWithStoredPassword(context.Context) (step, error) {
 	c.person.ShowHeading(verifyStepTitle)
 	// The answer suggests that the person has unlocked the user, even if no check has seen the lock.
 	c.sawRefusalOrLock = true
@@ -32,7 +32,7 @@ func (c *passwordChange) askHowToContinue(ctx context.Context) (step, error) {
 	if err := c.refresh(ctx); err != nil {
 		return nil, err
 	}
-	c.noteRefusalOrLock()
+	c.recordRefusalOrLock()
 
 	if set := c.status.PasswordSet; set != nil {
 		c.sayf("The password in Vault is dated %s.", clock.Readable(*set))
@@ -97,7 +97,7 @@ func (c *passwordChange) verify(ctx context.Context, unlocked bool) (step, error
 		c.sayf("The password is not verified: %s", strings.Join(warnings, "; "))
 	default:
 		c.sayf("The login failed, and about five failed logins lock the account.")
-		c.warnIfPasswordsEnded()
+		c.warnIfPasswordLoginsEnded()
 		c.sayf(stopBeforeUnlockAdvice)
 	}
 	return c.askHowToContinue, nil

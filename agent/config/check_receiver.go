@@ -67,7 +67,7 @@ func (r Receiver) typeFaults(key string) []Fault {
 		{"token_url", r.TokenURL != "", rules.emailKeysRule},
 		{"client_id", r.ClientID != "", rules.emailKeysRule},
 		{"client_secret_file", r.ClientSecretFile != "", rules.emailKeysRule},
-		{"scope", r.Scope != "", rules.emailKeysRule},
+		{"scope", r.OAuthScope != "", rules.emailKeysRule},
 	} {
 		switch {
 		case field.demand == forbidden && field.set:

@@ -47,7 +47,7 @@ func (r Receiver) emailFaults(key string) []Fault {
 	switch {
 	case !slices.Contains(TLSModes(), r.TLS):
 		add("tls", mustBeOneOfText(r.TLS, TLSModes()))
-	case r.TokenURL+r.ClientID+r.ClientSecretFile+r.Scope != "": // any key for OAuth is set
+	case r.TokenURL+r.ClientID+r.ClientSecretFile+r.OAuthScope != "": // any key for OAuth is set
 		faults = append(faults, r.oauthFaults(key)...)
 	case r.TLS == TLSNone && (r.Username != "" || r.PasswordFile != ""):
 		add("tls", "is none, but the agent never sends a password without TLS: set starttls or implicit, or remove username and password_file")
@@ -101,7 +101,7 @@ func (r Receiver) oauthFaults(key string) []Fault {
 		{"token_url", r.TokenURL},
 		{"client_id", r.ClientID},
 		{"client_secret_file", r.ClientSecretFile},
-		{"scope", r.Scope},
+		{"scope", r.OAuthScope},
 	} {
 		if field.value == "" {
 			missing = append(missing, field.name)

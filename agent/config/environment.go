@@ -27,7 +27,7 @@ type Flag struct {
 func (c *Config) readFlags(flags []Flag) []Fault {
 	var faults []Fault
 	for _, flag := range flags {
-		if problem := c.setKeyOrProblem(flag.Key, flag.Value); problem != "" {
+		if problem := c.setKeyFromText(flag.Key, flag.Value); problem != "" {
 			faults = append(faults, Fault{Place: flag.Name, Key: flag.Key, Text: problem})
 			continue
 		}
@@ -37,8 +37,8 @@ func (c *Config) readFlags(flags []Flag) []Fault {
 	return faults
 }
 
-// setKeyOrProblem assigns text to key. It returns a description of the problem, or "" on success.
-func (c *Config) setKeyOrProblem(key, text string) string {
+// setKeyFromText assigns text to key. It returns a description of the problem, or "" on success.
+func (c *Config) setKeyFromText(key, text string) string {
 	textFields := map[string]*string{
 		"listen":             &c.Listen,
 		"external_url":       &c.ExternalURL,
@@ -73,8 +73,8 @@ func (c *Config) setKeyOrProblem(key, text string) string {
 	return ""
 }
 
-// readEnvironment reads environment variables for the keys that the file omits. Like Vault, it ignores empty variables.
-func (c *Config) readEnvironment(environ func(string) string) []Fault {
+// fillOmittedFromEnvironment reads environment variables for the keys that the file omits. Like Vault, it ignores empty variables.
+func (c *Config) fillOmittedFromEnvironment(environ func(string) string) []Fault {
 	var faults []Fault
 	for _, key := range OverridableKeys() {
 		source := EnvVarName(key)
@@ -82,7 +82,7 @@ func (c *Config) readEnvironment(environ func(string) string) []Fault {
 		if _, present := c.origin.lines[key]; present || text == "" {
 			continue
 		}
-		if problem := c.setKeyOrProblem(key, text); problem != "" {
+		if problem := c.setKeyFromText(key, text); problem != "" {
 			faults = append(faults, Fault{Place: source, Key: key, Text: problem})
 			continue
 		}
@@ -92,9 +92,9 @@ func (c *Config) readEnvironment(environ func(string) string) []Fault {
 	return faults
 }
 
-// EnvironmentWarning returns a warning if the environment has the heartbeat's address, which the agent reads only from a file. Otherwise
+// HeartbeatEnvWarning returns a warning if the environment has the heartbeat's address, which the agent reads only from a file. Otherwise
 // it returns "".
-func (c Config) EnvironmentWarning(environ func(string) string) string {
+func (c Config) HeartbeatEnvWarning(environ func(string) string) string {
 	for _, key := range []string{"heartbeat_url", "heartbeat"} {
 		if environ(EnvVarName(key)) != "" && c.HeartbeatURLFile == "" {
 			return EnvVarName(key) + " is ignored, so no heartbeat is sent: put the address into a file that only the agent can read, " +

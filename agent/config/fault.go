@@ -60,18 +60,18 @@ func invalid(faults ...Fault) error {
 	return &InvalidError{Faults: faults}
 }
 
-// origin records where each key was set, for error messages.
-type origin struct {
+// keyLocations records where each key was set, for error messages.
+type keyLocations struct {
 	file    string
 	lines   map[string]int    // line numbers of the keys in the file
 	sources map[string]string // the environment variable or flag that set a key
 }
 
 // inFile reports whether the file has the key.
-func (o *origin) inFile(key string) bool { return o != nil && o.lines[key] > 0 }
+func (o *keyLocations) inFile(key string) bool { return o != nil && o.lines[key] > 0 }
 
 // place returns where key was set. For a missing key it returns the place of the nearest enclosing section.
-func (o *origin) place(key string) string {
+func (o *keyLocations) place(key string) string {
 	if o == nil {
 		return ""
 	}

@@ -53,9 +53,9 @@ func read(path string) ([]byte, error) {
 // parse returns the configuration from text, the environment, the defaults and the flags. It is the part of Load after the file is read.
 func parse(file string, text []byte, environ func(string) string, flags ...Flag) (Config, error) {
 	c := Defaults()
-	c.origin = &origin{file: file, lines: map[string]int{}, sources: map[string]string{}}
+	c.origin = &keyLocations{file: file, lines: map[string]int{}, sources: map[string]string{}}
 	faults := c.readFile(text)
-	faults = append(faults, c.readEnvironment(environ)...)
+	faults = append(faults, c.fillOmittedFromEnvironment(environ)...)
 	c.normalize()
 	c.fillDefaults()
 	faults = append(faults, c.readFlags(flags)...)

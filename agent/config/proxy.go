@@ -12,13 +12,13 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// ProxyLogin selects how a proxy authenticates its clients.
-type ProxyLogin string
+// ProxyClientAuthMode selects how a proxy authenticates its clients.
+type ProxyClientAuthMode string
 
-// The values of ProxyLogin.
+// The values of ProxyClientAuthMode.
 const (
-	LoginNone      ProxyLogin = ""          // clients need no login
-	LoginConnector ProxyLogin = "connector" // clients send the user name and password from the engine's path connector/NAME
+	LoginNone      ProxyClientAuthMode = ""          // clients need no login
+	LoginConnector ProxyClientAuthMode = "connector" // clients send the user name and password from the engine's path connector/NAME
 )
 
 // DefaultProxyListen is the default address of a proxy.
@@ -26,14 +26,14 @@ const DefaultProxyListen = "127.0.0.1:9721"
 
 // Proxy configures a proxy to one integration's Oracle server, for programs that support only a user name and password.
 type Proxy struct {
-	Integration   string     `yaml:"name"`
-	Mount         string     `yaml:"mount"` // optional if only one mount is configured
-	Listen        string     `yaml:"listen"`
-	Login         ProxyLogin `yaml:"login"`
-	WebConfigFile string     `yaml:"web_config_file"`
-	ServerCACert  string     `yaml:"server_ca_cert"` // file with additional CA certificates for the Oracle server
-	PublicURL     string     `yaml:"public_url"`     // base URL for links in responses; defaults to the request's host
-	MaxInFlight   int        `yaml:"max_in_flight"`  // limit on concurrent requests to Oracle; 0 selects package client's default
+	Integration   string              `yaml:"name"`
+	Mount         string              `yaml:"mount"` // optional if only one mount is configured
+	Listen        string              `yaml:"listen"`
+	Login         ProxyClientAuthMode `yaml:"login"`
+	WebConfigFile string              `yaml:"web_config_file"`
+	ServerCACert  string              `yaml:"server_ca_cert"` // file with additional CA certificates for the Oracle server
+	PublicURL     string              `yaml:"public_url"`     // base URL for links in responses; defaults to the request's host
+	MaxInFlight   int                 `yaml:"max_in_flight"`  // limit on concurrent requests to Oracle; 0 selects package client's default
 }
 
 const maxInFlight = 256
@@ -103,7 +103,7 @@ func (p Proxy) faults(section string) []Fault {
 		})
 	}
 
-	if logins := []ProxyLogin{LoginConnector}; p.Login != LoginNone && !slices.Contains(logins, p.Login) {
+	if logins := []ProxyClientAuthMode{LoginConnector}; p.Login != LoginNone && !slices.Contains(logins, p.Login) {
 		faults = append(faults, Fault{Key: join(section, "login"), Text: mustBeOneOfText(p.Login, logins) + ", or omitted to require no login"})
 	}
 	if p.PublicURL != "" && !publicURL.MatchString(p.PublicURL) {

@@ -57,7 +57,7 @@ type Receiver struct {
 	TokenURL         string `yaml:"token_url"`
 	ClientID         string `yaml:"client_id"`
 	ClientSecretFile string `yaml:"client_secret_file"`
-	Scope            string `yaml:"scope"`
+	OAuthScope       string `yaml:"scope"`
 
 	Match       Match            `yaml:"match"`        // zero if the receiver is notified about every integration
 	MinSeverity account.Severity `yaml:"min_severity"` // less severe problems are not sent

@@ -15,7 +15,7 @@ import (
 
 // yamlDecoder decodes YAML nodes into a Config. It replaces the library's decoder, whose errors quote values that may be secrets.
 type yamlDecoder struct {
-	origin *origin
+	origin *keyLocations
 	faults []Fault
 }
 

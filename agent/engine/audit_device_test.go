@@ -56,12 +56,12 @@ func TestReportTooLargeForAuditDeviceIsExplained(t *testing.T) {
 	}
 
 	e := engine.New(&fakeSession{client: client})
-	if small, err := e.Report(t.Context(), "small", "", ""); err != nil || len(small.Statuses) != 10 {
+	if small, err := e.ReadStatusReport(t.Context(), "small", "", ""); err != nil || len(small.Statuses) != 10 {
 		t.Errorf("a report that can be audited: %d integrations, %v", len(small.Statuses), err)
 	}
 
 	var fault *engine.Fault
-	if _, err := e.Report(t.Context(), "large", "", ""); !errors.As(err, &fault) || !strings.Contains(fault.Text, "no audit device could record") {
+	if _, err := e.ReadStatusReport(t.Context(), "large", "", ""); !errors.As(err, &fault) || !strings.Contains(fault.Text, "no audit device could record") {
 		t.Errorf("a report that cannot: %v", err)
 	}
 }

@@ -118,7 +118,7 @@ func TestRequestsAndResponses(t *testing.T) {
 		want   request
 	}{
 		"first page of a report": {report, func(e *engine.Client) error {
-			got, err := e.Report(t.Context(), "oracle-financials", "", "")
+			got, err := e.ReadStatusReport(t.Context(), "oracle-financials", "", "")
 			if err == nil && (got.Revision != "A-1" || !got.Full || got.Statuses[0].LastEventSeq != 9007199254740993 ||
 				got.Statuses[0].Mount != "oracle-financials") {
 				err = fmt.Errorf("got %+v", got)
@@ -126,7 +126,7 @@ func TestRequestsAndResponses(t *testing.T) {
 			return err
 		}, request{method: "GET", path: "/v1/oracle-financials/report", query: "limit=500"}},
 		"later page of changes": {report, func(e *engine.Client) error {
-			_, err := e.Report(t.Context(), "team-a/oracle-financials", "A-1", "gl-prod")
+			_, err := e.ReadStatusReport(t.Context(), "team-a/oracle-financials", "A-1", "gl-prod")
 			return err
 		}, request{method: "GET", path: "/v1/team-a/oracle-financials/report", query: "after=gl-prod&since=A-1"}},
 		"a sweep": {progress, func(e *engine.Client) error {
@@ -218,7 +218,7 @@ func TestUnansweredRequestTimesOut(t *testing.T) {
 		e := engine.New(&fakeSession{client: client})
 		for _, ask := range []func(context.Context) error{
 			func(ctx context.Context) error {
-				_, err := e.Report(ctx, "m", "", "")
+				_, err := e.ReadStatusReport(ctx, "m", "", "")
 				return err
 			},
 			func(ctx context.Context) error {
@@ -271,7 +271,7 @@ func TestEndlessResponseIsCutOff(t *testing.T) {
 		})
 
 		var fault *engine.Fault
-		_, err := e.Report(t.Context(), "m", "", "")
+		_, err := e.ReadStatusReport(t.Context(), "m", "", "")
 		if !errors.As(err, &fault) || fault.Kind != engine.Broken || !strings.Contains(fault.Text, "larger than 32 MiB") {
 			t.Errorf("%d: %v", status, err)
 		}

@@ -128,7 +128,7 @@ func (c call) fault(err error) *Fault {
 
 // errorResponseFault converts a response with an error status to a Fault.
 func (c call) errorResponseFault(response *api.ResponseError) *Fault {
-	message := vaultauth.ResponseText(response)
+	message := vaultauth.ErrorResponseText(response)
 	fail := func(kind FaultKind, format string, values ...any) *Fault {
 		return &Fault{Kind: kind, Text: fmt.Sprintf(format, values...), cause: response}
 	}
@@ -150,7 +150,7 @@ func (c call) errorResponseFault(response *api.ResponseError) *Fault {
 			"check the mount, and check that the engine's version supports %s", c.mount, c.firstSegment())
 	case response.StatusCode == http.StatusBadRequest && message != "":
 		// Remove the hint about password=@FILE, because only the vault command has that syntax.
-		return fail(Refused, "%s", strings.TrimSuffix(vaultauth.LongResponseText(response), usererror.FileHint))
+		return fail(Refused, "%s", strings.TrimSuffix(vaultauth.LongErrorResponseText(response), usererror.FileHint))
 	case vaultauth.MayBeAuditFailure(response) && (c.capability == "update" || c.capability == "patch"):
 		// Before a write, Vault asks the plugin whether the entry exists. If the plugin cannot run, Vault reports only an internal error,
 		// as for an audit failure. For a read it reports the real cause, so only writes need this advice.

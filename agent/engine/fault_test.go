@@ -21,7 +21,7 @@ func TestFaultKindAndAdvice(t *testing.T) {
 		return err
 	}
 	report := func(e *engine.Client) error {
-		_, err := e.Report(t.Context(), "oracle-financials", "", "")
+		_, err := e.ReadStatusReport(t.Context(), "oracle-financials", "", "")
 		return err
 	}
 
@@ -210,7 +210,7 @@ func TestLoginFailureBecomesFault(t *testing.T) {
 			vault := &fakeSession{failure: c.failure}
 			e := engine.New(vault)
 
-			_, reportErr := e.Report(t.Context(), "m", "", "")
+			_, reportErr := e.ReadStatusReport(t.Context(), "m", "", "")
 			_, _, checkErr := e.Check(t.Context(), "m", "x")
 			for _, err := range []error{reportErr, checkErr} {
 				var fault *engine.Fault

@@ -12,21 +12,21 @@ import (
 // PageSize is the largest number of statuses in a page of the report. It is the engine's default, and a full page is about 1 MB.
 const PageSize = 500
 
-// smallestPage is the smallest page size that Report tries. Vault fails a request whose response is too large for its audit log, so Report
+// smallestPage is the smallest page size that ReadStatusReport tries. Vault fails a request whose response is too large for its audit log, so ReadStatusReport
 // retries with smaller pages. A page of this size always fits, so a failure must have another cause.
 const smallestPage = 4
 
 // IsLast reports whether page is the last page of a report.
 func IsLast(page estate.ReportPage) bool { return !page.More && len(page.Statuses) < PageSize }
 
-// Report reads one page of a mount's report. A nonempty "since" limits the report to changes after that revision. The "after"
+// ReadStatusReport reads one page of a mount's report. A nonempty "since" limits the report to changes after that revision. The "after"
 // argument is the name of the last integration on the previous page.
 //
 // Vault fails a request if no audit device can log the response, which happens when a page is too large for syslog. Report then
 // retries with a fifth of the page size, up to three times. It remembers the size that worked for the mount.
-func (e *Client) Report(ctx context.Context, mount, since, after string) (estate.ReportPage, error) {
+func (e *Client) ReadStatusReport(ctx context.Context, mount, since, after string) (estate.ReportPage, error) {
 	for size := e.pageSize(mount); ; size /= 5 {
-		page, err := e.page(ctx, mount, since, after, size)
+		page, err := e.readReportPage(ctx, mount, since, after, size)
 		if err == nil {
 			e.pageSizes.Store(mount, size)
 		}
@@ -43,7 +43,7 @@ func (e *Client) pageSize(mount string) int {
 	return PageSize
 }
 
-func (e *Client) page(ctx context.Context, mount, since, after string, size int) (estate.ReportPage, error) {
+func (e *Client) readReportPage(ctx context.Context, mount, since, after string, size int) (estate.ReportPage, error) {
 	// A request for changes omits the limit if it is the engine's default. The daemon sends that request at every poll, and Vault's audit
 	// log records a hash of each parameter twice.
 	query := url.Values{}

@@ -66,7 +66,7 @@ func TestUnauditableReportIsReadInSmallerPages(t *testing.T) {
 
 	// The page size is kept for each mount separately.
 	*requests = nil
-	if _, err := e.Report(t.Context(), "other", "", ""); err != nil || limits(*requests)[0] != "500" {
+	if _, err := e.ReadStatusReport(t.Context(), "other", "", ""); err != nil || limits(*requests)[0] != "500" {
 		t.Errorf("another mount is asked for pages of %v, %v", limits(*requests), err)
 	}
 }
@@ -80,7 +80,7 @@ func TestPageSizeIsKeptAfterUnrelatedError(t *testing.T) {
 		for range 2 { // a smaller size that did not help is not remembered
 			*requests = nil
 			var fault *engine.Fault
-			_, err := e.Report(t.Context(), "m", "", "")
+			_, err := e.ReadStatusReport(t.Context(), "m", "", "")
 			if !errors.As(err, &fault) || fault.Kind != engine.Broken || !strings.Contains(fault.Text, "check Vault's log") {
 				t.Errorf("%q: %v", words, err)
 			}

@@ -113,15 +113,15 @@ func (e *Client) read(ctx context.Context, req call, query url.Values) ([]byte, 
 
 // ReadSecret reads a path of any secrets engine, such as KV. It returns nil if the path does not exist.
 func (e *Client) ReadSecret(ctx context.Context, path string) (*api.Secret, error) {
-	return e.secret(ctx, path, "read", (*api.Logical).ReadWithContext)
+	return e.readOrListSecret(ctx, path, "read", (*api.Logical).ReadWithContext)
 }
 
 // ListSecrets lists a path of any secrets engine. It returns nil if there is nothing below the path.
 func (e *Client) ListSecrets(ctx context.Context, path string) (*api.Secret, error) {
-	return e.secret(ctx, path, "list", (*api.Logical).ListWithContext)
+	return e.readOrListSecret(ctx, path, "list", (*api.Logical).ListWithContext)
 }
 
-func (e *Client) secret(
+func (e *Client) readOrListSecret(
 	ctx context.Context, path, capability string, get func(*api.Logical, context.Context, string) (*api.Secret, error),
 ) (found *api.Secret, err error) {
 	mount, rest, _ := strings.Cut(path, "/")

@@ -34,8 +34,8 @@ func MayShareCause(state account.State, reason account.Reason) bool {
 // A Symptom holds the facts about an integration's problem that decide its cause and the advice for its pod.
 type Symptom struct {
 	ProblemKey
-	Name     string
-	Username string
+	IntegrationName string
+	Username        string
 	// Began is when the problem began. The engine reports no time for a reason, so Began is when the integration entered its state. It is
 	// zero in the state ok, which the integration entered before the problem arose. A caller that has seen the reason appear sets Began to
 	// that time.
@@ -50,9 +50,9 @@ type Symptom struct {
 	PasswordRefusedAt time.Time
 	// NewPasswordRefused means that the engine has given up a rotation, because Oracle has rejected its new password.
 	NewPasswordRefused bool
-	// HasOneAttemptLeft means that, according to a directory, one more failed login locks the user. The advice is then to reset Oracle's
+	// NextFailedLoginLocks means that, according to a directory, one more failed login locks the user. The advice is then to reset Oracle's
 	// count of failed logins, and to wait for the engine to log in.
-	HasOneAttemptLeft bool
+	NextFailedLoginLocks bool
 	// PasswordLoginsMaybeEnded means that the end of password logins may explain the rejection.
 	PasswordLoginsMaybeEnded bool
 	// OracleMessage is what Oracle has said about the rejection.
@@ -75,11 +75,11 @@ type ProblemKey struct {
 func (s Status) Symptom() Symptom {
 	symptom := Symptom{
 		ProblemKey:               ProblemKey{Mount: s.Mount, ServerURL: s.ServerURL, State: s.State, Severity: s.Severity, Reason: s.Reason},
-		Name:                     s.Name,
+		IntegrationName:          s.Name,
 		Username:                 s.Username,
 		RefusedAfterRelease:      s.RefusedAfterRelease,
 		NewPasswordRefused:       s.RotationFailure() == account.NotProved && !s.RotationInProgress(),
-		HasOneAttemptLeft:        s.AttemptsLeft != nil && *s.AttemptsLeft == 1,
+		NextFailedLoginLocks:     s.AttemptsBeforeLockout != nil && *s.AttemptsBeforeLockout == 1,
 		PasswordLoginsMaybeEnded: s.PasswordLoginsMaybeEnded,
 		OracleMessage:            s.OracleMessage,
 		TokenKind:                s.TokenKind(),
@@ -161,7 +161,7 @@ func GroupByCause(symptoms []Symptom) Causes {
 	for _, all := range series {
 		for _, cause := range slices.DeleteFunc(all, func(c Cause) bool { return len(c) < MinProblemsPerCause }) {
 			for _, s := range cause {
-				causes[[2]string{s.Mount, s.Name}] = cause
+				causes[[2]string{s.Mount, s.IntegrationName}] = cause
 			}
 		}
 	}

@@ -54,7 +54,7 @@ func TestRejectionsHoursApartHaveOneCauseIfNobodyHasLoggedInBetween(t *testing.T
 			s.State, s.Severity = test.reason.ShownAs()
 			s.StateSince = new(start.Add(time.Duration(i) * 5 * time.Hour))
 			s.LastSuccess = test.password
-			s.Token = &estate.Token{Reason: account.ReasonTokenRefused, LastSuccess: test.token}
+			s.Token = &estate.TokenAccessStatus{Reason: account.ReasonTokenRefused, LastSuccess: test.token}
 			all = append(all, s)
 		}
 

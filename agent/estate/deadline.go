@@ -12,8 +12,8 @@ import (
 // DeadlineWarningPeriod is how long before password_end_date people are warned of it. The Prometheus rules use the same value.
 const DeadlineWarningPeriod = 60 * account.Day
 
-// A Deadline is a date on which Oracle may end password logins.
-type Deadline struct {
+// A PasswordLoginDeadline is a date on which Oracle may end password logins.
+type PasswordLoginDeadline struct {
 	End time.Time
 	// NeedsPasswordCount is the number of integrations with this deadline that still need a password. The notification about the deadline
 	// counts the same way.
@@ -21,7 +21,7 @@ type Deadline struct {
 }
 
 // Deadlines returns a deadline for each date that the mounts have, the earliest first.
-func Deadlines(mounts []Mount) []Deadline {
+func Deadlines(mounts []Mount) []PasswordLoginDeadline {
 	needed := map[time.Time]int{}
 	for _, m := range mounts {
 		if m.PasswordLoginDeadline == nil {
@@ -30,27 +30,27 @@ func Deadlines(mounts []Mount) []Deadline {
 
 		n := 0
 		for i := range m.Statuses {
-			if m.Statuses[i].NeedsPassword() {
+			if m.Statuses[i].AppsMayNeedPassword() {
 				n++
 			}
 		}
 		needed[m.PasswordLoginDeadline.UTC()] += n
 	}
 
-	var deadlines []Deadline
+	var deadlines []PasswordLoginDeadline
 	for _, end := range slices.SortedFunc(maps.Keys(needed), time.Time.Compare) {
-		deadlines = append(deadlines, Deadline{End: end, NeedsPasswordCount: needed[end]})
+		deadlines = append(deadlines, PasswordLoginDeadline{End: end, NeedsPasswordCount: needed[end]})
 	}
 	return deadlines
 }
 
 // Urgent reports whether the deadline is near or past, and a password is still needed.
-func (d Deadline) Urgent(now time.Time) bool {
+func (d PasswordLoginDeadline) Urgent(now time.Time) bool {
 	return d.NeedsPasswordCount > 0 && d.End.Sub(now) <= DeadlineWarningPeriod
 }
 
 // CountdownText returns the date and the days until then.
-func (d Deadline) CountdownText(now time.Time) string {
+func (d PasswordLoginDeadline) CountdownText(now time.Time) string {
 	date := d.End.Format("2 January 2006")
 	switch days := account.DaysUntil(d.End, now); {
 	case !now.Before(d.End):

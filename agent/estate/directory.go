@@ -19,7 +19,7 @@ type Directory struct {
 	URL           string                 `json:"url"`
 	State         account.DirectoryState `json:"state"`
 	Message       string                 `json:"message"`
-	Action        string                 `json:"action"` // the repair as a shell command, or ""
+	RepairCommand string                 `json:"action"` // the repair as a shell command, or ""
 	Warnings      []string               `json:"warnings,omitempty"`
 	RotationPhase account.RotationPhase  `json:"rotation_phase"`
 	RotationError string                 `json:"last_rotation_error"`
@@ -74,7 +74,7 @@ func (d Directory) DisplayState() account.DirectoryState {
 // expiry_warning. A working directory has an Action only during that period. In any other state, the status does not show whether the
 // period has begun, so warnsOfExpiry assumes that it has.
 func (d Directory) warnsOfExpiry() bool {
-	return d.Expiry != nil && (d.Action != "" || d.State != account.DirectoryOK)
+	return d.Expiry != nil && (d.RepairCommand != "" || d.State != account.DirectoryOK)
 }
 
 // ExpiringDirectory returns the name of the integration's directory if the expiry of that directory's own password explains the
@@ -105,7 +105,7 @@ func (d Directory) Severity() account.Severity {
 // message does not mention that failure, so Advice composes its own.
 func (d Directory) Advice() (message, action string) {
 	if d.DisplayState() != DirectoryRotationFailed {
-		return d.Message, d.Action
+		return d.Message, d.RepairCommand
 	}
 
 	_, explanation := ParseRotationError(d.RotationError)

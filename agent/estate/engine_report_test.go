@@ -34,13 +34,13 @@ func TestEngineReportIsParsedAtEachMigrationStep(t *testing.T) {
 	if step != estate.StepSigner {
 		t.Errorf("step with a password only = %s, want %s", step, estate.StepSigner)
 	}
-	if got := known.Access[account.AccessPassword]; got != 1 {
+	if got := known.IntegrationCountByAccess[account.AccessPassword]; got != 1 {
 		t.Errorf("got %d integrations with a password only, want 1", got)
 	}
 	if known.PasswordLoginDeadline == nil {
 		t.Error("PasswordEnd = nil, want a date")
 	}
-	if len(known.SignersFor(&known.Statuses[0])) != 1 {
+	if len(known.EligibleSigners(&known.Statuses[0])) != 1 {
 		t.Errorf("signer = %+v, want it to permit %s", signer, known.Statuses[0].Name)
 	}
 
@@ -63,7 +63,7 @@ func TestEngineReportIsParsedAtEachMigrationStep(t *testing.T) {
 
 	m.Patch("integrations/gl", map[string]any{"password": nil})
 	known, step = report()
-	if step != estate.StepDone || known.Access[account.AccessToken] != 1 || known.Statuses[0].Expiry != nil {
+	if step != estate.StepDone || known.IntegrationCountByAccess[account.AccessToken] != 1 || known.Statuses[0].Expiry != nil {
 		t.Errorf("without a password: %s, %+v", step, known)
 	}
 

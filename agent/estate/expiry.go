@@ -9,8 +9,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
-// MaxAgeUnenforced reports whether Expiry comes only from the engine's policy. Oracle does not expire such a password.
-func (s Status) MaxAgeUnenforced() bool {
+// ExpiresByPolicyOnly reports whether Expiry comes only from the engine's policy. Oracle does not expire such a password.
+func (s Status) ExpiresByPolicyOnly() bool {
 	notEnforced := s.Rules.MaxAgeEnforced != nil && !*s.Rules.MaxAgeEnforced
 	return s.Reason == account.ReasonPastMaxAge || notEnforced
 }
@@ -20,30 +20,30 @@ func (s Status) PastExpiry(now time.Time) bool { return s.Expiry != nil && !now.
 
 // PastUnenforcedExpiry reports whether Expiry has passed for a password that Oracle does not expire.
 func (s Status) PastUnenforcedExpiry(now time.Time) bool {
-	return s.MaxAgeUnenforced() && s.PastExpiry(now)
+	return s.ExpiresByPolicyOnly() && s.PastExpiry(now)
 }
 
-// ExpiryAssumed reports whether Expiry lies ahead, and rests on the assumption that the password was new when it was stored.
-func (s Status) ExpiryAssumed(now time.Time) bool {
+// ExpiryFromAssumedAge reports whether Expiry lies ahead, and rests on the assumption that the password was new when it was stored.
+func (s Status) ExpiryFromAssumedAge(now time.Time) bool {
 	return s.PasswordSetSource == account.DateAssumed && s.Expiry != nil && s.Expiry.After(now)
 }
 
-// A PasswordFault is the reason why a password does not last until its expiry date.
-type PasswordFault int
+// A PasswordFaultBeforeExpiry is the reason why a password does not last until its expiry date.
+type PasswordFaultBeforeExpiry int
 
-// The results of Status.FaultBeforeExpiry.
+// The results of Status.PrematurePasswordFault.
 const (
-	NoPasswordFault    PasswordFault = iota
-	PasswordExpired                  // Oracle expired the password early
-	PasswordMustChange               // Oracle requires a new password
-	PasswordUnusable                 // the password was replaced, its user is gone, or password logins have ended
-	PasswordUnknown                  // it is not known which password is current
+	NoPasswordFault    PasswordFaultBeforeExpiry = iota
+	PasswordExpired                              // Oracle expired the password early
+	PasswordMustChange                           // Oracle requires a new password
+	PasswordUnusable                             // the password was replaced, its user is gone, or password logins have ended
+	PasswordUnknown                              // it is not known which password is current
 )
 
-// FaultBeforeExpiry returns why the password is out of use before Expiry, or NoPasswordFault. Expiry is computed from the password's age
+// PrematurePasswordFault returns why the password is out of use before Expiry, or NoPasswordFault. Expiry is computed from the password's age
 // alone, so it does not show that a password was expired, replaced or turned off early. Once Expiry has passed, the result is always
 // NoPasswordFault.
-func (s Status) FaultBeforeExpiry(now time.Time) PasswordFault {
+func (s Status) PrematurePasswordFault(now time.Time) PasswordFaultBeforeExpiry {
 	if s.Access == account.AccessToken || s.PastExpiry(now) {
 		return NoPasswordFault
 	}
@@ -67,9 +67,9 @@ func (s Status) FaultBeforeExpiry(now time.Time) PasswordFault {
 	return NoPasswordFault
 }
 
-// UnusableBeforeExpiry reports whether Expiry lies ahead although the status shows that the password is already out of use.
-func (s Status) UnusableBeforeExpiry(now time.Time) bool {
-	return s.Expiry != nil && s.FaultBeforeExpiry(now) != NoPasswordFault
+// PasswordEndedBeforeExpiry reports whether Expiry lies ahead although the status shows that the password is already out of use.
+func (s Status) PasswordEndedBeforeExpiry(now time.Time) bool {
+	return s.Expiry != nil && s.PrematurePasswordFault(now) != NoPasswordFault
 }
 
 // ReminderFacts returns what the advice about the password's expiry depends on.
@@ -79,8 +79,8 @@ func (s Status) ReminderFacts(now time.Time) wording.ReminderFacts {
 		Mount:                       shell.Mount(s.Mount),
 		Name:                        s.Name,
 		Username:                    s.Username,
-		OnlyMaxAge:                  s.MaxAgeUnenforced(),
-		AgeAssumed:                  s.ExpiryAssumed(now),
+		ExpiresByPolicyOnly:         s.ExpiresByPolicyOnly(),
+		AgeAssumed:                  s.ExpiryFromAssumedAge(now),
 		LoginWorks:                  s.State.LoginWorks() && s.InconclusiveCheckCount == 0,
 		CanRotate:                   s.Directory != "" || s.NextRotation != nil,
 		ApplicationsFollowRotations: s.ApplicationsFollowRotations(),
@@ -109,16 +109,16 @@ func (s Status) PasswordExpiredOrReplaced(now time.Time) bool {
 	case account.ReasonExpired, account.ReasonMustChange, account.ReasonSetElsewhere:
 		return true
 	case account.ReasonLocked, account.ReasonUnlockedWaiting:
-		expiredByAge := s.PastExpiry(now) && !s.MaxAgeUnenforced()
-		return s.DirectoryView.Expired || s.DirectoryView.MustChange || expiredByAge || s.hasNewerPassword()
+		expiredByAge := s.PastExpiry(now) && !s.ExpiresByPolicyOnly()
+		return s.DirectoryView.Expired || s.DirectoryView.MustChange || expiredByAge || s.passwordChangedElsewhere()
 	}
 	return false
 }
 
-// hasNewerPassword reports whether somebody has set a newer password. An older engine shows that only by an action that asks for it.
-func (s Status) hasNewerPassword() bool {
-	if s.PasswordReplaced == nil {
-		return strings.Contains(s.Action, " password=-")
+// passwordChangedElsewhere reports whether somebody has set a newer password. An older engine shows that only by an action that asks for it.
+func (s Status) passwordChangedElsewhere() bool {
+	if s.DirectoryHasNewerPassword == nil {
+		return strings.Contains(s.RepairCommand, " password=-")
 	}
-	return *s.PasswordReplaced
+	return *s.DirectoryHasNewerPassword
 }

@@ -18,8 +18,8 @@ type Event struct {
 	Reason            account.Reason    `json:"reason"`
 	CredentialVersion int64             `json:"credential_version"`
 	Actor             string            `json:"actor"`
-	Result            string            `json:"result,omitempty"`  // a rotation's result: rotated, failed, unverified or unresolved
-	Account           string            `json:"account,omitempty"` // the Oracle user name
+	RotationResult    string            `json:"result,omitempty"`  // a rotation's result: rotated, failed, unverified or unresolved
+	Username          string            `json:"account,omitempty"` // the Oracle user name
 	RolesAdded        []string          `json:"roles_added,omitempty"`
 	RolesRemoved      []string          `json:"roles_removed,omitempty"`
 	EntityID          string            `json:"entity_id,omitempty"` // Vault's identity of the actor

@@ -12,24 +12,24 @@ import (
 
 // Mount is the last known state of one mount of the engine. Its methods never modify the Mount on which they are called.
 type Mount struct {
-	Path                  string // below Namespace; no trailing slash
-	Namespace             string // the agent's own Vault namespace, which the commands in the statuses need; empty for the root
-	Statuses              []Status
-	Directories           []Directory
-	Signers               []Signer
-	Counts                map[account.State]int
-	Access                map[account.AccessKind]int // integrations per kind of access; nil if the engine does not support tokens
-	PasswordLoginDeadline *time.Time                 // the deadline for password logins, or nil if none is set
-	Sweep                 Sweep
-	Revision              string // identifies the state that was last read; empty until a complete report has been read
-	Version               string
-	Generated             time.Time // the time of the last report, by the engine's clock
-	ReadAt                time.Time // the time of the last complete read, by the agent's clock; zero before the first read
+	Path                     string // below Namespace; no trailing slash
+	Namespace                string // the agent's own Vault namespace, which the commands in the statuses need; empty for the root
+	Statuses                 []Status
+	Directories              []Directory
+	Signers                  []Signer
+	Counts                   map[account.State]int
+	IntegrationCountByAccess map[account.AccessKind]int // integrations per kind of access; nil if the engine does not support tokens
+	PasswordLoginDeadline    *time.Time                 // the deadline for password logins, or nil if none is set
+	Sweep                    Sweep
+	Revision                 string // identifies the state that was last read; empty until a complete report has been read
+	Version                  string
+	ReportGeneratedAt        time.Time // the time of the last report, by the engine's clock
+	ReadAt                   time.Time // the time of the last complete read, by the agent's clock; zero before the first read
 	// Up reports whether the last read succeeded. After a failure, the mount keeps its earlier data.
 	Up        bool
 	ReadFault string // the error message of the last read
-	// SweepFault is the error message if the report could be read but no sweep could be started.
-	SweepFault string
+	// SweepStartFault is the error message if the report could be read but no sweep could be started.
+	SweepStartFault string
 }
 
 // WithReport returns a copy of m updated with a report. The caller passes all pages of the report, in order.
@@ -47,12 +47,12 @@ func (m Mount) WithReport(pages ...ReportPage) Mount {
 	m.Directories = last.Directories
 	m.Signers = last.Signers
 	m.Counts = last.Counts
-	m.Access = last.Access
+	m.IntegrationCountByAccess = last.IntegrationCountByAccess
 	m.PasswordLoginDeadline = last.PasswordLoginDeadline
 	m.Sweep = last.Sweep
-	m.Version = last.Version
+	m.Version = last.EngineVersion
 	m.Namespace = last.Namespace
-	m.Generated = last.Generated
+	m.ReportGeneratedAt = last.Generated
 
 	// Keep the first page's revision, so that the next report includes what changed while the pages were read.
 	m.Revision = first.Revision

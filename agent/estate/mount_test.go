@@ -86,18 +86,18 @@ func TestMountWithAppliesReportPages(t *testing.T) {
 
 func TestLastPageSetsMountWideFields(t *testing.T) {
 	t.Parallel()
-	first := estate.ReportPage{Revision: "p-1", Full: true, Statuses: statuses("a"), Version: "v1", Counts: map[account.State]int{account.StateOK: 1}}
+	first := estate.ReportPage{Revision: "p-1", Full: true, Statuses: statuses("a"), EngineVersion: "v1", Counts: map[account.State]int{account.StateOK: 1}}
 	last := estate.ReportPage{
-		Revision: "p-2", Full: true, Version: "v2", Counts: map[account.State]int{account.StateLocked: 1},
+		Revision: "p-2", Full: true, EngineVersion: "v2", Counts: map[account.State]int{account.StateLocked: 1},
 		Directories: []estate.Directory{{Name: "idm"}}, Sweep: estate.Sweep{LagSeconds: 7}, Generated: time.Unix(9, 0),
-		Signers: []estate.Signer{{Name: "fin"}}, Access: map[account.AccessKind]int{account.AccessBoth: 1}, PasswordLoginDeadline: at("2027-03-31T00:00:00Z"),
+		Signers: []estate.Signer{{Name: "fin"}}, IntegrationCountByAccess: map[account.AccessKind]int{account.AccessBoth: 1}, PasswordLoginDeadline: at("2027-03-31T00:00:00Z"),
 	}
 
 	got := estate.Mount{Path: "m", ReadFault: "sealed", Directories: []estate.Directory{{Name: "old"}}}.WithReport(first, last)
 	want := estate.Mount{
 		Path: "m", Statuses: statuses("a"), Directories: last.Directories, Counts: last.Counts, Sweep: last.Sweep,
-		Revision: "p-1", Version: "v2", Generated: last.Generated, Up: true,
-		Signers: last.Signers, Access: last.Access, PasswordLoginDeadline: last.PasswordLoginDeadline,
+		Revision: "p-1", Version: "v2", ReportGeneratedAt: last.Generated, Up: true,
+		Signers: last.Signers, IntegrationCountByAccess: last.IntegrationCountByAccess, PasswordLoginDeadline: last.PasswordLoginDeadline,
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)

@@ -181,7 +181,7 @@ func (c statusCase) check(t *testing.T) {
 	}
 
 	if len(o.messages) > 0 {
-		expires["notification"] = o.messages[0].Expiry != nil && !o.messages[0].ExpiryMisleads
+		expires["notification"] = o.messages[0].Expiry != nil && !o.messages[0].HideExpiry
 	}
 	agree(t, "Oracle expires the password on that date", c.expires, expires)
 
@@ -200,7 +200,7 @@ func (c statusCase) check(t *testing.T) {
 
 // A serviceCase is a directory or signer named x, and the severity that the outputs must give it. One that is not in trouble counts as ok.
 type serviceCase struct {
-	kind     estate.ServiceKind
+	kind     estate.SignerOrDirectoryKind
 	more     fields
 	state    string
 	severity account.Severity

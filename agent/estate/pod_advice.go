@@ -14,7 +14,7 @@ import (
 // last of a larger group and only be waiting for their release.
 func (c Causes) PodAdvice(reason account.Reason, members []Symptom) (wording.Advice, bool) {
 	first := members[0]
-	cause := c.Of(first.Mount, first.Name)
+	cause := c.Of(first.Mount, first.IntegrationName)
 	if cause != nil {
 		first.ServerURL = cause[0].ServerURL // the status in the response to a check may have no URL
 	} else if len(members) == 1 {
@@ -34,7 +34,7 @@ func (c Causes) PodAdvice(reason account.Reason, members []Symptom) (wording.Adv
 
 	advice, isRefusal := refusalAdvice(reason, first, c.AnyRefusedAfterRelease(members))
 	if isRefusal && slices.ContainsFunc(members, func(s Symptom) bool { return s.PasswordLoginsMaybeEnded }) {
-		advice.Message = deadlineMessage(advice.Action == releaseCommand(first))
+		advice.Message = podRefusalDeadlineMessage(advice.RepairCommand == podReleaseCommand(first))
 	}
 	advice.Message += oracleMessageText(members)
 	return advice, isRefusal
@@ -44,7 +44,7 @@ func (c Causes) PodAdvice(reason account.Reason, members []Symptom) (wording.Adv
 // the first member's cause.
 func (c Causes) AnyRefusedAfterRelease(members []Symptom) bool {
 	refused := func(s Symptom) bool { return s.RefusedAfterRelease }
-	return slices.ContainsFunc(members, refused) || slices.ContainsFunc(c.Of(members[0].Mount, members[0].Name), refused)
+	return slices.ContainsFunc(members, refused) || slices.ContainsFunc(c.Of(members[0].Mount, members[0].IntegrationName), refused)
 }
 
 // oracleMessageText returns a sentence to append to the advice, with a leading space. It quotes the first OracleMessage among the members,
@@ -56,7 +56,7 @@ func oracleMessageText(members []Symptom) (text string) {
 		case s.OracleMessage == "":
 		case text == "":
 			quoted = s
-			text = " For " + s.Name + ", " + wording.Quote(s.OracleMessage)
+			text = " For " + s.IntegrationName + ", " + wording.Quote(s.OracleMessage)
 		case !wording.SameExplanation(s.OracleMessage, quoted.OracleMessage, s.Username, quoted.Username):
 			return text + " Its words differ for others, so read their status first."
 		}
@@ -71,14 +71,14 @@ const seeStatusAdvice = " For each of them, status NAME shows the next step."
 // users.
 const stopApplicationsAdvice = " Stop all applications whose logins fail."
 
-// releaseCommand returns the command that tests each user of a pod once. It leaves out paused integrations.
-func releaseCommand(s Symptom) string {
+// podReleaseCommand returns the command that tests each user of a pod once. It leaves out paused integrations.
+func podReleaseCommand(s Symptom) string {
 	return shell.Mount(s.Mount).Write("release", "server_url="+shell.Pod(s.ServerURL))
 }
 
-// deadlineMessage returns the message for a pod that rejects several users near or after password_end_date. If releases is true, the
+// podRefusalDeadlineMessage returns the message for a pod that rejects several users near or after password_end_date. If releases is true, the
 // message goes with the command that releases the pod's users, and otherwise with the command that shows the first integration's status.
-func deadlineMessage(releases bool) string {
+func podRefusalDeadlineMessage(releases bool) string {
 	const opening = "Applications probably cannot log in. Oracle rejects several users of this pod. " + wording.DeadlineAdvice
 	if releases {
 		return opening + stopApplicationsAdvice + " Change no password yet. If it was an outage, test each user once when the pod accepts logins. " +
@@ -93,7 +93,7 @@ func unansweredLoginAdvice(first Symptom) wording.Advice {
 		Message: "Applications probably cannot reach Oracle. Logins of several users of this pod got no response, so the engine waits for " +
 			"a person. Change no password yet. When the pod accepts logins, test each user once. " +
 			"After a refresh, that can lock them, so follow the runbook instead.",
-		Action: releaseCommand(first),
+		RepairCommand: podReleaseCommand(first),
 	}
 }
 
@@ -107,14 +107,14 @@ func clientTokenRefusalAdvice(first Symptom, released bool) wording.Advice {
 	return wording.Advice{
 		Message: "Applications cannot log in. " + cause + " When the pod accepts tokens, test each client once. " +
 			"If Oracle has ended the grant, move to a signer.",
-		Action: releaseCommand(first),
+		RepairCommand: podReleaseCommand(first),
 	}
 }
 
 // refusalAdvice returns the advice for a pod that rejects several users, and reports whether the reason is such a refusal.
 func refusalAdvice(reason account.Reason, first Symptom, released bool) (wording.Advice, bool) {
-	show := AgentCommandLine("status", first.Mount, first.Name)
-	release := releaseCommand(first)
+	show := AgentCommandLine("status", first.Mount, first.IntegrationName)
+	release := podReleaseCommand(first)
 
 	switch reason { //nolint:exhaustive // the others concern one user, or the signer
 	case account.ReasonLoginRefused, account.ReasonWrongPassword:
@@ -122,45 +122,45 @@ func refusalAdvice(reason account.Reason, first Symptom, released bool) (wording
 			return wording.Advice{
 				Message: "Applications probably cannot log in. Oracle still rejects several users of this pod after another try. Look in Fusion for " +
 					"locks, and for expired or changed passwords. If the whole pod was failing, release it again when it works." + seeStatusAdvice,
-				Action: show,
+				RepairCommand: show,
 			}, true
 		}
 		return wording.Advice{
 			Message: "Applications probably cannot log in. Oracle rejects several users of this pod, which points to an outage, " +
 				"a block of Vault's address, or a refresh." + stopApplicationsAdvice + " Change no password yet. " +
 				"When the pod accepts logins, test each user once. If that fails, or after a refresh, follow the runbook.",
-			Action: release,
+			RepairCommand: release,
 		}, true
 	case account.ReasonTokenRefused:
 		if released {
 			return wording.Advice{
 				Message: "Applications that read tokens cannot log in. This pod still rejects several users' tokens after another try. Check the " +
 					"signer's scope, and look in Fusion for locks. If the whole pod was failing, release it again when it works." + seeStatusAdvice,
-				Action: show,
+				RepairCommand: show,
 			}, true
 		}
 		return wording.Advice{
 			Message: "Applications that read tokens cannot log in. This pod rejects the tokens of several users, which points to an outage, " +
 				"a block of Vault's address, or a signer's wrong scope. When the pod accepts logins, test each user once.",
-			Action: release,
+			RepairCommand: release,
 		}, true
 	case account.ReasonSetElsewhere:
 		return wording.Advice{
 			Message: "Applications cannot log in. Somebody has set other passwords for several users of this pod." + stopApplicationsAdvice +
 				" After a refresh, follow the runbook, which replaces them all." + seeStatusAdvice,
-			Action: show,
+			RepairCommand: show,
 		}, true
 	case account.ReasonUnlockedWaiting:
 		return wording.Advice{
 			Message: "Applications may be unable to log in. Several users of this pod were unlocked or released, and Oracle can reject " +
 				"them for a while longer." + stopApplicationsAdvice + seeStatusAdvice,
-			Action: show,
+			RepairCommand: show,
 		}, true
 	case account.ReasonPasswordLoginsEnded:
 		return wording.Advice{
 			Message: "Applications that read passwords cannot log in. Oracle rejects the passwords of several users of this pod, but accepts " +
 				"their tokens, so it may have ended password logins. Let applications read tokens." + seeStatusAdvice,
-			Action: show,
+			RepairCommand: show,
 		}, true
 	}
 	return wording.Advice{}, false

@@ -10,7 +10,7 @@ import (
 
 func TestPodsAdviceSaysOnlyIfExplanationsDiffer(t *testing.T) {
 	t.Parallel()
-	first := estate.Symptom{Name: "gl", Username: "API_GL", OracleMessage: "Login failed for api_gl, request 0a1b-77 at 10:15:02."}
+	first := estate.Symptom{IntegrationName: "gl", Username: "API_GL", OracleMessage: "Login failed for api_gl, request 0a1b-77 at 10:15:02."}
 	adviceWith := func(second estate.Symptom) string {
 		advice, _ := estate.Causes{}.PodAdvice(account.ReasonLoginRefused, []estate.Symptom{first, second})
 		return advice.Message
@@ -26,7 +26,7 @@ func TestPodsAdviceSaysOnlyIfExplanationsDiffer(t *testing.T) {
 		{user: "API_AP"},
 		{user: "API_AP", words: "Account API_AP is locked, request 9c2d-ef at 10:47:40.", differs: true},
 	} {
-		got := adviceWith(estate.Symptom{Name: "ap", Username: test.user, OracleMessage: test.words})
+		got := adviceWith(estate.Symptom{IntegrationName: "ap", Username: test.user, OracleMessage: test.words})
 
 		if differs := got != alone; differs != test.differs {
 			t.Errorf("with %q the advice is %q, want a difference named: %t", test.words, got, test.differs)
@@ -39,13 +39,13 @@ func TestThreeUnansweredUsersGetThePodsRelease(t *testing.T) {
 	var all []estate.Status
 	for _, name := range []string{"ap", "ar", "gl"} {
 		all = append(all, estate.Status{
-			Mount: "m", Name: name, ServerURL: "https://pod.example", Action: "its own",
+			Mount: "m", Name: name, ServerURL: "https://pod.example", RepairCommand: "its own",
 			State: account.StateUnreachable, Severity: account.SeverityCritical, Reason: account.ReasonLoginUnanswered,
 		})
 
 		advice, _ := estate.GroupProblemsByCause(all)[0].Advice(estate.CausesIn(all))
-		if got := strings.Contains(advice.Action, "m/release"); got != (len(all) == estate.MinProblemsPerCause) {
-			t.Errorf("%d users: got the action %q", len(all), advice.Action)
+		if got := strings.Contains(advice.RepairCommand, "m/release"); got != (len(all) == estate.MinProblemsPerCause) {
+			t.Errorf("%d users: got the action %q", len(all), advice.RepairCommand)
 		}
 	}
 }

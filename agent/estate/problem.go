@@ -14,13 +14,15 @@ type Problem []Status
 
 // GroupProblems groups the statuses whose severity is not ok, and sorts the problems by CompareUrgency. Among equals, problems that
 // affect several integrations come first. Remaining ties, and the statuses within each problem, follow ByUrgency.
-func GroupProblems(statuses []Status) []Problem { return group(statuses, nil) }
+func GroupProblems(statuses []Status) []Problem { return groupIntoProblems(statuses, nil) }
 
 // GroupProblemsByCause groups and sorts the statuses as GroupProblems does, but also splits each problem by cause: the integrations that
 // share a Cause form a problem of their own.
-func GroupProblemsByCause(statuses []Status) []Problem { return group(statuses, CausesIn(statuses)) }
+func GroupProblemsByCause(statuses []Status) []Problem {
+	return groupIntoProblems(statuses, CausesIn(statuses))
+}
 
-func group(statuses []Status, causes Causes) []Problem {
+func groupIntoProblems(statuses []Status, causes Causes) []Problem {
 	type problemKey struct {
 		kind  ProblemKey
 		cause string // the name of the first integration of the Cause, or "" without one
@@ -35,7 +37,7 @@ func group(statuses []Status, causes Causes) []Problem {
 
 		key := problemKey{kind: s.Symptom().ProblemKey}
 		if cause := causes.Of(s.Mount, s.Name); cause != nil {
-			key.cause = cause[0].Name
+			key.cause = cause[0].IntegrationName
 		}
 		if i, found := index[key]; found && s.ServerURL != "" {
 			problems[i] = append(problems[i], s)
@@ -78,8 +80,8 @@ func (p Problem) Advice(whole Causes) (advice wording.Advice, forAll bool) {
 		return advice, shared || !slices.ContainsFunc(p, func(s Status) bool { return whole.Of(s.Mount, s.Name) == nil })
 	}
 
-	advice = wording.Advice{Message: first.Message, Action: first.Action, Warnings: first.Warnings}
-	differs := func(s Status) bool { return s.Message != first.Message || s.Action != first.Action }
+	advice = wording.Advice{Message: first.Message, RepairCommand: first.RepairCommand, Warnings: first.Warnings}
+	differs := func(s Status) bool { return s.Message != first.Message || s.RepairCommand != first.RepairCommand }
 	return advice, !slices.ContainsFunc(p, differs)
 }
 

@@ -16,14 +16,14 @@ func endsWithin(end *time.Time, days time.Duration, now time.Time) bool {
 
 // ExpiryUrgent reports whether Oracle expires the password within UrgentDays.
 func (s Status) ExpiryUrgent(now time.Time) bool {
-	return endsWithin(s.Expiry, UrgentDays, now) && !s.MaxAgeUnenforced()
+	return endsWithin(s.Expiry, UrgentDays, now) && !s.ExpiresByPolicyOnly()
 }
 
 // NeedsReminder reports whether people should hear of the password's expiry. They need not if the password is already out of use or,
 // until its last day, if a rotation will replace it.
 func (s Status) NeedsReminder(now time.Time) bool {
 	prevented := s.RotatesInTime(now) && !endsWithin(s.Expiry, 1, now)
-	return !prevented && !s.UnusableBeforeExpiry(now)
+	return !prevented && !s.PasswordEndedBeforeExpiry(now)
 }
 
 // ExpiryUrgent reports whether the directory's own password expires within UrgentDays.
@@ -42,17 +42,17 @@ func (s Signer) CertificateUrgent(now time.Time) bool {
 
 // A Reminder is a password or a signer's certificate for whose expiry a critical reminder is due.
 type Reminder struct {
-	Mount   string
-	Name    string // an integration's name, directories/NAME or signers/NAME
-	Expires time.Time
-	Assumed bool // Expires assumes that the password was new when it was stored
+	Mount              string
+	Name               string // an integration's name, directories/NAME or signers/NAME
+	Expires            time.Time
+	PasswordAgeAssumed bool // Expires assumes that the password was new when it was stored
 }
 
 // CriticalReminders returns the critical reminders that are due for the mount.
 func (m Mount) CriticalReminders(now time.Time) (due []Reminder) {
 	for _, s := range m.Statuses {
 		if s.ExpiryUrgent(now) && s.NeedsReminder(now) {
-			due = append(due, Reminder{m.Path, s.Name, *s.Expiry, s.ExpiryAssumed(now)})
+			due = append(due, Reminder{m.Path, s.Name, *s.Expiry, s.ExpiryFromAssumedAge(now)})
 		}
 	}
 

@@ -10,20 +10,20 @@ import (
 
 // ReportPage is one page of a response from a mount's report path. It holds either the full state or only changes.
 type ReportPage struct {
-	Generated             time.Time
-	Revision              string // identifies this state; pass the first page's Revision as "since" to get later changes
-	Full                  bool   // the report is the full state, not a list of changes; can be true even if only changes were requested
-	Counts                map[account.State]int
-	Statuses              []Status // ordered by name
-	More                  bool     // the page is full, so another page may follow
-	Directories           []Directory
-	Signers               []Signer
-	Access                map[account.AccessKind]int // integrations per kind of access; nil if the engine does not support tokens
-	PasswordLoginDeadline *time.Time                 // the deadline for password logins, or nil if none is set
-	Deleted               []string
-	Sweep                 Sweep
-	Version               string // the engine's version
-	Namespace             string // the Vault namespace in which the report was read, or ""
+	Generated                time.Time
+	Revision                 string // identifies this state; pass the first page's Revision as "since" to get later changes
+	Full                     bool   // the report is the full state, not a list of changes; can be true even if only changes were requested
+	Counts                   map[account.State]int
+	Statuses                 []Status // ordered by name
+	More                     bool     // the page is full, so another page may follow
+	Directories              []Directory
+	Signers                  []Signer
+	IntegrationCountByAccess map[account.AccessKind]int // integrations per kind of access; nil if the engine does not support tokens
+	PasswordLoginDeadline    *time.Time                 // the deadline for password logins, or nil if none is set
+	Deleted                  []string
+	Sweep                    Sweep
+	EngineVersion            string // the engine's version
+	Namespace                string // the Vault namespace in which the report was read, or ""
 }
 
 // Sweep is the state of the engine's scheduler.
@@ -73,18 +73,18 @@ func ReadReport(mount string, data []byte) (ReportPage, error) {
 	}
 
 	return ReportPage{
-		Generated:             raw.Generated,
-		Revision:              raw.Revision,
-		Full:                  raw.Full,
-		Counts:                raw.Counts,
-		Statuses:              statuses,
-		Directories:           directories,
-		Signers:               signers,
-		Access:                raw.Access,
-		PasswordLoginDeadline: raw.PasswordEnd,
-		Deleted:               raw.Deleted,
-		Sweep:                 raw.Sweep,
-		Version:               raw.Version,
+		Generated:                raw.Generated,
+		Revision:                 raw.Revision,
+		Full:                     raw.Full,
+		Counts:                   raw.Counts,
+		Statuses:                 statuses,
+		Directories:              directories,
+		Signers:                  signers,
+		IntegrationCountByAccess: raw.Access,
+		PasswordLoginDeadline:    raw.PasswordEnd,
+		Deleted:                  raw.Deleted,
+		Sweep:                    raw.Sweep,
+		EngineVersion:            raw.Version,
 	}, nil
 }
 

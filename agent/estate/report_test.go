@@ -102,18 +102,18 @@ func TestReadReport(t *testing.T) {
 		Reason: account.ReasonLocked, Message: "Unlock it.", Confidence: account.Confirmed, StateSince: at("2026-11-22T08:00:00Z"),
 		LastEventSeq: 9, CredentialVersion: 3, Username: "API_USER", ServerURL: "https://pod.example.com", Policy: "default",
 		SelectedModules: []string{"GL", "AP"}, Expiry: at("2027-01-01T00:00:00Z"), ExpiryDays: number(38),
-		LastCheck: at("2026-11-23T07:59:00Z"), Held: true, RefusedLogins: 1, AttemptsLeft: number(4), InconclusiveCheckCount: 2, RotationPhase: "idle",
+		LastCheck: at("2026-11-23T07:59:00Z"), Held: true, RefusedLogins: 1, AttemptsBeforeLockout: number(4), InconclusiveCheckCount: 2, RotationPhase: "idle",
 		Warnings: []string{"mind the gap"}, Raw: raw, Access: account.AccessBoth,
-		Token: &estate.Token{
+		Token: &estate.TokenAccessStatus{
 			Signer: "fin", State: account.StateOK, Severity: account.SeverityOK, Reason: account.ReasonLoggedIn, Message: "Works.",
 			LastSuccess: at("2026-11-23T07:59:00Z"), CertificateExpiry: at("2027-11-01T00:00:00Z"),
 		},
 		Usage: estate.PasswordUsage{
 			ProcessTrackedSince: at("2026-11-20T00:00:00Z"), LastRead: at("2026-11-23T07:00:00Z"),
-			Readers: []estate.PasswordReader{{Name: "approle-gl", Entity: "e-1", LastReadAt: *at("2026-11-23T07:00:00Z")}},
+			Readers: []estate.PasswordReader{{Name: "approle-gl", EntityID: "e-1", LastReadAt: *at("2026-11-23T07:00:00Z")}},
 		},
 		Modules: map[string]estate.Module{
-			"GL": {Result: "accessible", HTTPStatus: 200, Probe: "ledgersLOV"}, "AP": {Result: "forbidden", HTTPStatus: 403, Probe: "invoices"},
+			"GL": {Result: "accessible", HTTPStatus: 200, ProbedResource: "ledgersLOV"}, "AP": {Result: "forbidden", HTTPStatus: 403, ProbedResource: "invoices"},
 		},
 	}
 	if diff := cmp.Diff(want, got.Statuses[0]); diff != "" {
@@ -146,17 +146,17 @@ func TestReadReport(t *testing.T) {
 	if diff := cmp.Diff([]estate.Signer{signer}, got.Signers); diff != "" {
 		t.Errorf("signers (-want +got):\n%s", diff)
 	}
-	if mount := (estate.Mount{Signers: got.Signers}); len(mount.SignersFor(&got.Statuses[0])) != 1 || len(mount.SignersFor(&got.Statuses[1])) != 0 {
+	if mount := (estate.Mount{Signers: got.Signers}); len(mount.EligibleSigners(&got.Statuses[0])) != 1 || len(mount.EligibleSigners(&got.Statuses[1])) != 0 {
 		t.Error("the signer permits API_USER on its pod, and nobody else")
 	}
 
 	got.Statuses, got.Directories, got.Signers = nil, nil, nil
 	rest := estate.ReportPage{
-		Generated: *at("2026-11-23T08:00:00Z"), Revision: "4FQZ7K2M-17", Full: true, Version: "v1.2.3", Deleted: []string{"gone"},
-		Counts:                map[account.State]int{account.StateOK: 1, account.StateLocked: 1},
-		Sweep:                 estate.Sweep{Started: at("2026-11-23T07:59:30Z"), LagSeconds: 120, Due: 2},
-		Access:                map[account.AccessKind]int{account.AccessPassword: 1, account.AccessBoth: 1, account.AccessToken: 0},
-		PasswordLoginDeadline: at("2027-03-31T00:00:00Z"),
+		Generated: *at("2026-11-23T08:00:00Z"), Revision: "4FQZ7K2M-17", Full: true, EngineVersion: "v1.2.3", Deleted: []string{"gone"},
+		Counts:                   map[account.State]int{account.StateOK: 1, account.StateLocked: 1},
+		Sweep:                    estate.Sweep{Started: at("2026-11-23T07:59:30Z"), LagSeconds: 120, Due: 2},
+		IntegrationCountByAccess: map[account.AccessKind]int{account.AccessPassword: 1, account.AccessBoth: 1, account.AccessToken: 0},
+		PasswordLoginDeadline:    at("2027-03-31T00:00:00Z"),
 	}
 	if diff := cmp.Diff(rest, got); diff != "" {
 		t.Errorf("the rest (-want +got):\n%s", diff)

@@ -8,20 +8,20 @@ import (
 // This file selects integrations by patterns, for the bulk commands and for a receiver's match. In a pattern, * matches any text and ?
 // matches one character. Letter case is ignored, unless an integration, directory or signer has exactly the name.
 
-// A Finder returns the positions of the statuses that match a pattern, in any order. No pattern matches an empty field.
-type Finder func(pattern string) []int
+// A PatternMatcher returns the positions of the statuses that match a pattern, in any order. No pattern matches an empty field.
+type PatternMatcher func(pattern string) []int
 
 // A Criterion is met by an integration that matches any of its patterns. Without patterns, it is met by all.
 type Criterion struct {
-	Find     Finder
-	Patterns []string
+	FindMatches PatternMatcher
+	Patterns    []string
 }
 
-// A Miss is the position of a pattern that matches no integration at all.
-type Miss struct{ Criterion, Pattern int }
+// An UnmatchedPattern is the position of a pattern that matches no integration at all.
+type UnmatchedPattern struct{ CriterionIndex, PatternIndex int }
 
 // Select returns the statuses that meet every criterion, in their order. The finders must have been made from the same statuses.
-func Select(all []Status, criteria ...Criterion) (selected []Status, misses []Miss) {
+func Select(all []Status, criteria ...Criterion) (selected []Status, misses []UnmatchedPattern) {
 	failed := make([]bool, len(all))
 	for c, criterion := range criteria {
 		if len(criterion.Patterns) == 0 {
@@ -30,9 +30,9 @@ func Select(all []Status, criteria ...Criterion) (selected []Status, misses []Mi
 
 		matched := make([]bool, len(all))
 		for p, pattern := range criterion.Patterns {
-			found := criterion.Find(pattern)
+			found := criterion.FindMatches(pattern)
 			if len(found) == 0 {
-				misses = append(misses, Miss{Criterion: c, Pattern: p})
+				misses = append(misses, UnmatchedPattern{CriterionIndex: c, PatternIndex: p})
 			}
 			for _, i := range found {
 				matched[i] = true
@@ -52,13 +52,13 @@ func Select(all []Status, criteria ...Criterion) (selected []Status, misses []Mi
 	return selected, misses
 }
 
-// NameFinder returns a Finder for patterns of the form NAME or MOUNT/NAME.
-func NameFinder(all []Status) Finder {
+// NameMatcher returns a PatternMatcher for patterns of the form NAME or MOUNT/NAME.
+func NameMatcher(all []Status) PatternMatcher {
 	everywhere := indexBy(all, func(s Status) string { return s.Name })
-	byMount := map[string]index{}
+	byMount := map[string]statusPositionsByValue{}
 	for i, s := range all {
 		if byMount[s.Mount] == nil {
-			byMount[s.Mount] = index{}
+			byMount[s.Mount] = statusPositionsByValue{}
 		}
 		byMount[s.Mount][s.Name] = []int{i}
 	}
@@ -72,35 +72,37 @@ func NameFinder(all []Status) Finder {
 	}
 }
 
-// PodFinder returns a Finder for URLs and hosts.
-func PodFinder(all []Status) Finder {
+// PodMatcher returns a PatternMatcher for URLs and hosts.
+func PodMatcher(all []Status) PatternMatcher {
 	pods := indexBy(all, func(s Status) string { return PodOf(s.ServerURL) })
 	return func(pattern string) []int { return pods.matching(PodOf(pattern)) }
 }
 
-// OwnerFinder returns a Finder for owners.
-func OwnerFinder(all []Status) Finder {
+// OwnerMatcher returns a PatternMatcher for owners.
+func OwnerMatcher(all []Status) PatternMatcher {
 	return indexBy(all, func(s Status) string { return s.Owner }).matching
 }
 
-// DirectoryFinder returns a Finder for the names of directories.
-func DirectoryFinder(all []Status) Finder {
+// DirectoryMatcher returns a PatternMatcher for the names of directories.
+func DirectoryMatcher(all []Status) PatternMatcher {
 	return indexBy(all, func(s Status) string { return s.Directory }).matchingPreferExact
 }
 
-// SignerFinder returns a Finder for the names of signers.
-func SignerFinder(all []Status) Finder { return indexBy(all, Status.SignerName).matchingPreferExact }
+// SignerMatcher returns a PatternMatcher for the names of signers.
+func SignerMatcher(all []Status) PatternMatcher {
+	return indexBy(all, Status.SignerName).matchingPreferExact
+}
 
-// StateFinder returns a Finder for states.
-func StateFinder(all []Status) Finder {
+// StateMatcher returns a PatternMatcher for states.
+func StateMatcher(all []Status) PatternMatcher {
 	return indexBy(all, func(s Status) string { return string(s.State) }).matching
 }
 
-// An index holds the positions of statuses by the value of one field, so that a pattern is tried once for each value.
-type index map[string][]int
+// A statusPositionsByValue holds the positions of statuses by the value of one field, so that a pattern is tried once for each value.
+type statusPositionsByValue map[string][]int
 
-func indexBy(all []Status, field func(Status) string) index {
-	x := index{}
+func indexBy(all []Status, field func(Status) string) statusPositionsByValue {
+	x := statusPositionsByValue{}
 	for i, s := range all {
 		if value := field(s); value != "" {
 			x[value] = append(x[value], i)
@@ -110,7 +112,7 @@ func indexBy(all []Status, field func(Status) string) index {
 }
 
 // matching returns the positions of the statuses whose field matches pattern, ignoring case.
-func (x index) matching(pattern string) (found []int) {
+func (x statusPositionsByValue) matching(pattern string) (found []int) {
 	quoted := regexp.QuoteMeta(strings.ToValidUTF8(strings.TrimSpace(pattern), "\uFFFD"))
 	re := regexp.MustCompile("(?i)^" + strings.NewReplacer(`\*`, ".*", `\?`, ".").Replace(quoted) + "$")
 	for value, positions := range x {
@@ -123,7 +125,7 @@ func (x index) matching(pattern string) (found []int) {
 
 // matchingPreferExact returns the positions of the statuses whose field equals pattern, including its case. If there are none, it returns
 // those that match pattern in any case. It is used for the names of entries.
-func (x index) matchingPreferExact(pattern string) []int {
+func (x statusPositionsByValue) matchingPreferExact(pattern string) []int {
 	if exact, exists := x[strings.TrimSpace(pattern)]; exists {
 		return exact
 	}

@@ -6,28 +6,28 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// ServiceKind says whether a ServiceStatus is a directory or a signer.
-type ServiceKind string
+// SignerOrDirectoryKind says whether a SignerOrDirectoryStatus is a directory or a signer.
+type SignerOrDirectoryKind string
 
 // The kinds of services.
 const (
-	KindDirectory ServiceKind = "directory"
-	KindSigner    ServiceKind = "signer"
+	KindDirectory SignerOrDirectoryKind = "directory"
+	KindSigner    SignerOrDirectoryKind = "signer"
 )
 
-// ServiceStatus holds the state, severity and advice of a service, which is a directory or a signer.
-type ServiceStatus struct {
-	Mount    string           `json:"mount"`
-	Kind     ServiceKind      `json:"kind"`
-	Name     string           `json:"name"`
-	State    string           `json:"state"` // the result of DisplayState
-	Severity account.Severity `json:"severity"`
-	Message  string           `json:"message"`
-	Action   string           `json:"action,omitempty"` // the repair as a shell command
+// SignerOrDirectoryStatus holds the state, severity and advice of a service, which is a directory or a signer.
+type SignerOrDirectoryStatus struct {
+	Mount         string                `json:"mount"`
+	Kind          SignerOrDirectoryKind `json:"kind"`
+	Name          string                `json:"name"`
+	State         string                `json:"state"` // the result of DisplayState
+	Severity      account.Severity      `json:"severity"`
+	Message       string                `json:"message"`
+	RepairCommand string                `json:"action,omitempty"` // the repair as a shell command
 }
 
 // Path returns the service's path within its mount, such as directories/domain.
-func (s ServiceStatus) Path() string {
+func (s SignerOrDirectoryStatus) Path() string {
 	if s.Kind == KindSigner {
 		return "signers/" + s.Name
 	}
@@ -35,7 +35,7 @@ func (s ServiceStatus) Path() string {
 }
 
 // Serves reports whether the integration uses the service.
-func (s ServiceStatus) Serves(status Status) bool {
+func (s SignerOrDirectoryStatus) Serves(status Status) bool {
 	if s.Kind == KindSigner {
 		return status.Mount == s.Mount && status.SignerName() == s.Name
 	}
@@ -43,19 +43,19 @@ func (s ServiceStatus) Serves(status Status) bool {
 }
 
 // ServicesInTrouble returns the mount's signers and directories that need attention.
-func (m Mount) ServicesInTrouble(now time.Time) []ServiceStatus {
-	var services []ServiceStatus
+func (m Mount) ServicesInTrouble(now time.Time) []SignerOrDirectoryStatus {
+	var services []SignerOrDirectoryStatus
 	severities := m.SignerSeverities(now)
 	for _, s := range m.Signers {
 		if severity := severities[s.Name]; NeedsAttention(severity) {
-			services = append(services, ServiceStatus{
-				Mount:    m.Path,
-				Kind:     KindSigner,
-				Name:     s.Name,
-				State:    string(s.DisplayState(now)),
-				Severity: severity,
-				Message:  s.Message,
-				Action:   s.Action,
+			services = append(services, SignerOrDirectoryStatus{
+				Mount:         m.Path,
+				Kind:          KindSigner,
+				Name:          s.Name,
+				State:         string(s.DisplayState(now)),
+				Severity:      severity,
+				Message:       s.Message,
+				RepairCommand: s.RepairCommand,
 			})
 		}
 	}
@@ -63,14 +63,14 @@ func (m Mount) ServicesInTrouble(now time.Time) []ServiceStatus {
 	for _, d := range m.Directories {
 		if severity := d.Severity(); NeedsAttention(severity) {
 			message, action := d.Advice()
-			services = append(services, ServiceStatus{
-				Mount:    m.Path,
-				Kind:     KindDirectory,
-				Name:     d.Name,
-				State:    string(d.DisplayState()),
-				Severity: severity,
-				Message:  message,
-				Action:   action,
+			services = append(services, SignerOrDirectoryStatus{
+				Mount:         m.Path,
+				Kind:          KindDirectory,
+				Name:          d.Name,
+				State:         string(d.DisplayState()),
+				Severity:      severity,
+				Message:       message,
+				RepairCommand: action,
 			})
 		}
 	}

@@ -31,7 +31,7 @@ func rank(severity account.Severity) int {
 }
 
 // Worst returns the worst severity of the statuses and services, or ok if there are none.
-func Worst(statuses []Status, services ...ServiceStatus) account.Severity {
+func Worst(statuses []Status, services ...SignerOrDirectoryStatus) account.Severity {
 	worst := rank(account.SeverityOK)
 	for _, status := range statuses {
 		worst = min(worst, rank(status.Severity))

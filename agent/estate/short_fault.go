@@ -28,7 +28,7 @@ func (s Signer) BrieflyUnreachable(now time.Time) bool {
 // TransientFaultIntegrations returns the names of the integrations whose problem is a module's error that may be transient: neither their
 // own checks nor those of other integrations of their pod show that it lasts.
 func (m Mount) TransientFaultIntegrations(now time.Time) map[string]bool {
-	isTransient := func(s Status) bool { return mayBeTransient(s.moduleFault(), now) }
+	isTransient := func(s Status) bool { return mayBeTransient(s.moduleFailureSeries(), now) }
 	if !slices.ContainsFunc(m.Statuses, isTransient) {
 		return nil
 	}
@@ -46,16 +46,16 @@ func (m Mount) TransientFaultIntegrations(now time.Time) map[string]bool {
 	return transient
 }
 
-// moduleFault returns the failures of an integration whose problem is a module's error, and otherwise nil. The last failure is at
+// moduleFailureSeries returns the failures of an integration whose problem is a module's error, and otherwise nil. The last failure is at
 // LastSuccess, because every accepted login also probes the modules.
-func (s Status) moduleFault() *account.FailureSeries {
+func (s Status) moduleFailureSeries() *account.FailureSeries {
 	if s.Reason != account.ReasonModuleError || s.StateSince == nil || s.LastSuccess == nil {
 		return nil
 	}
 	return &account.FailureSeries{First: *s.StateSince, Last: *s.LastSuccess}
 }
 
-type podModule struct{ pod, code string }
+type podModule struct{ pod, moduleCode string }
 
 // moduleFaults returns, for each pod and module, the failures since the module last answered any integration of the pod. It leaves out
 // failures older than CauseWindow. A status shows only its last check, so a success that followed such a failure may have been overwritten.
@@ -63,7 +63,7 @@ func (m Mount) moduleFaults(now time.Time) map[podModule]account.FailureSeries {
 	successes := m.moduleSuccesses()
 	faults := map[podModule]account.FailureSeries{}
 	for _, s := range m.Statuses {
-		own := s.moduleFault()
+		own := s.moduleFailureSeries()
 		if own == nil {
 			continue
 		}

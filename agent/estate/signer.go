@@ -14,17 +14,17 @@ type Signer struct {
 	Mount string `json:"-"`
 	Name  string `json:"name"`
 
-	URL          string                 `json:"url"` // the identity domain's URL
-	State        account.SignerState    `json:"state"`
-	Disabled     bool                   `json:"disabled"`
-	StateSince   *time.Time             `json:"state_since"`
-	Message      string                 `json:"message"`
-	Action       string                 `json:"action"` // the repair as a shell command, or ""
-	Warnings     []string               `json:"warnings,omitempty"`
-	LastSuccess  *time.Time             `json:"last_success_time"`
-	Failures     *account.FailureSeries `json:"failures,omitempty"` // set while it is unreachable; nil with older engines
-	RenewBefore  int64                  `json:"renew_before"`       // in seconds
-	Certificates []Certificate          `json:"certificates"`       // the oldest first
+	URL           string                 `json:"url"` // the identity domain's URL
+	State         account.SignerState    `json:"state"`
+	Disabled      bool                   `json:"disabled"`
+	StateSince    *time.Time             `json:"state_since"`
+	Message       string                 `json:"message"`
+	RepairCommand string                 `json:"action"` // the repair as a shell command, or ""
+	Warnings      []string               `json:"warnings,omitempty"`
+	LastSuccess   *time.Time             `json:"last_success_time"`
+	Failures      *account.FailureSeries `json:"failures,omitempty"` // set while it is unreachable; nil with older engines
+	RenewBefore   int64                  `json:"renew_before"`       // in seconds
+	Certificates  []Certificate          `json:"certificates"`       // the oldest first
 
 	AllowedUsernames    []string `json:"allowed_usernames"`
 	AllowedServerHosts  []string `json:"allowed_server_hosts"`
@@ -40,22 +40,24 @@ type Certificate struct {
 	NotAfter *time.Time       `json:"not_after"`
 }
 
-// SignersFor returns the signers that the engine would accept for an integration: those that allow its name, its pod and all its users.
-func (m Mount) SignersFor(status *Status) (signers []Signer) {
+// EligibleSigners returns the signers that the engine would accept for an integration: those that allow its name, its pod and all its users.
+func (m Mount) EligibleSigners(status *Status) (signers []Signer) {
 	for _, s := range m.Signers {
 		settings := account.Signer{
 			AllowedUsernames:    s.AllowedUsernames,
 			AllowedServerHosts:  s.AllowedServerHosts,
 			AllowedIntegrations: s.AllowedIntegrations,
 		}
-		excluded := func(a Status) bool { return settings.Serves(status.Name, a.Username, status.ServerURL) != nil }
+		excluded := func(a Status) bool {
+			return settings.CheckIntegrationAllowed(status.Name, a.Username, status.ServerURL) != nil
+		}
 		if slices.ContainsFunc(status.Accounts(), excluded) {
 			continue
 		}
 
 		// If one pod already uses the signer, another may do so only if allowed_server_hosts lists its exact host.
 		settings.FirstPodURL = m.podOfSigner(s.Name, status.ServerURL)
-		if settings.PermitsAddress(status.ServerURL) == nil {
+		if settings.CheckAddressAllowed(status.ServerURL) == nil {
 			signers = append(signers, s)
 		}
 	}

@@ -14,15 +14,15 @@ type Status struct {
 	Mount string `json:"-"` // no trailing slash
 	Name  string `json:"name"`
 
-	State             account.State      `json:"state"`
-	Severity          account.Severity   `json:"severity"`
-	Reason            account.Reason     `json:"reason"`
-	Message           string             `json:"message"`
-	Action            string             `json:"action"` // the repair as a shell command, or ""
-	Confidence        account.Confidence `json:"confidence"`
-	StateSince        *time.Time         `json:"state_since"`
-	LastEventSeq      int64              `json:"event_seq"`
-	CredentialVersion int64              `json:"credential_version"`
+	State             account.State           `json:"state"`
+	Severity          account.Severity        `json:"severity"`
+	Reason            account.Reason          `json:"reason"`
+	Message           string                  `json:"message"`
+	RepairCommand     string                  `json:"action"` // the repair as a shell command, or ""
+	Confidence        account.StateConfidence `json:"confidence"`
+	StateSince        *time.Time              `json:"state_since"`
+	LastEventSeq      int64                   `json:"event_seq"`
+	CredentialVersion int64                   `json:"credential_version"`
 
 	Username        string   `json:"username"`
 	ServerURL       string   `json:"server_url"`
@@ -53,7 +53,7 @@ type Status struct {
 	Held                   bool                  `json:"held"`
 	HeldUntil              *time.Time            `json:"held_until"`
 	RefusedLogins          int                   `json:"refused_logins"`
-	AttemptsLeft           *int                  `json:"attempts_left"`
+	AttemptsBeforeLockout  *int                  `json:"attempts_left"`
 	ForeignFailedLogins    *int                  `json:"foreign_failed_logins"`
 	InconclusiveCheckCount int                   `json:"consecutive_failures"`
 	RotationPhase          account.RotationPhase `json:"rotation_phase"`
@@ -67,20 +67,20 @@ type Status struct {
 	RefusedAfterRelease bool `json:"release_refused"`
 	// OracleMessage is the text with which Oracle explained its refusal of the password, or "".
 	OracleMessage string `json:"oracle_message"`
-	// PasswordReplaced means that the directory shows a newer password than the stored one. It is nil with older engines.
-	PasswordReplaced *bool `json:"password_replaced"`
+	// DirectoryHasNewerPassword means that the directory shows a newer password than the stored one. It is nil with older engines.
+	DirectoryHasNewerPassword *bool `json:"password_replaced"`
 
-	DirectoryView DirectoryView            `json:"directory_view"`
+	DirectoryView DirectoryUserStatus      `json:"directory_view"`
 	Users         []account.UserAuditFacts `json:"audit_users"` // the current user, then the standby; nil with older engines
 
 	Access account.AccessKind `json:"access"` // empty if the engine does not support tokens
-	Token  *Token             `json:"token"`  // nil if the integration has neither a signer nor a client secret
+	Token  *TokenAccessStatus `json:"token"`  // nil if the integration has neither a signer nor a client secret
 	Usage  PasswordUsage      `json:"usage"`
 
-	ClientID     string     `json:"client_id"` // empty unless the integration has a client secret
-	SecretSet    *time.Time `json:"client_secret_set_time"`
-	SecretExpiry *time.Time `json:"client_secret_expiry_time"` // when the secret reaches the policy's client_secret_max_age
-	FailingURL   string     `json:"failing_url"`               // the URL of the client's identity domain, if the last check failed there
+	ClientID          string     `json:"client_id"` // empty unless the integration has a client secret
+	ClientSecretSetAt *time.Time `json:"client_secret_set_time"`
+	SecretExpiry      *time.Time `json:"client_secret_expiry_time"` // when the secret reaches the policy's client_secret_max_age
+	FailingDomainURL  string     `json:"failing_url"`               // the URL of the client's identity domain, if the last check failed there
 
 	PasswordUnused           bool `json:"password_unused"`                // applications have read only tokens in the last 35 days
 	PasswordLoginsMaybeEnded bool `json:"password_logins_may_have_ended"` // Oracle may reject the user because it has ended password logins
@@ -172,14 +172,14 @@ func (s Status) Accounts() []Status {
 
 // PasswordRules are the password rules in use.
 type PasswordRules struct {
-	MaxAge               int64  `json:"password_max_age"` // in seconds, or 0 if passwords never expire
+	MaxAgeSeconds        int64  `json:"password_max_age"` // in seconds, or 0 if passwords never expire
 	ExpiryWarningSeconds *int64 `json:"expiry_warning"`
 	Source               string `json:"source"`           // policy or directory
 	MaxAgeEnforced       *bool  `json:"max_age_enforced"` // false if Oracle does not expire the password; nil means true
 }
 
-// DirectoryView is a part of the directory's last report about a user.
-type DirectoryView struct {
+// DirectoryUserStatus is a part of the directory's last report about a user.
+type DirectoryUserStatus struct {
 	Expired    bool     `json:"expired"`
 	MustChange bool     `json:"must_change"`
 	Locked     bool     `json:"locked"`
@@ -188,10 +188,10 @@ type DirectoryView struct {
 
 // RolesChange is a change of a user's roles in Oracle.
 type RolesChange struct {
-	Time    time.Time `json:"time"`
-	Account string    `json:"account"` // the Oracle user name
-	Added   []string  `json:"added"`
-	Removed []string  `json:"removed"`
+	Time     time.Time `json:"time"`
+	Username string    `json:"account"` // the Oracle user name
+	Added    []string  `json:"added"`
+	Removed  []string  `json:"removed"`
 }
 
 // String returns the change in the form "added A, B; removed C", or "" if no role changed.
@@ -208,9 +208,9 @@ func (c RolesChange) String() string {
 
 // Module is the result of probing one finance module.
 type Module struct {
-	Result     string `json:"result"` // accessible, empty, forbidden, not_found or error
-	HTTPStatus int    `json:"http_status"`
-	Probe      string `json:"probe"`
+	Result         string `json:"result"` // accessible, empty, forbidden, not_found or error
+	HTTPStatus     int    `json:"http_status"`
+	ProbedResource string `json:"probe"`
 }
 
 // Accessible reports whether the user has access to the module, even if it returned no rows.

@@ -7,15 +7,15 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// Token is the status of an integration's token access.
-type Token struct {
-	Signer   string           `json:"signer"` // empty for a client secret
-	State    account.State    `json:"state"`
-	Severity account.Severity `json:"severity"`
-	Reason   account.Reason   `json:"reason"`
-	Message  string           `json:"message"`
-	Action   string           `json:"action"` // the repair as a shell command, or ""
-	Warnings []string         `json:"warnings,omitempty"`
+// TokenAccessStatus is the status of an integration's token access.
+type TokenAccessStatus struct {
+	Signer        string           `json:"signer"` // empty for a client secret
+	State         account.State    `json:"state"`
+	Severity      account.Severity `json:"severity"`
+	Reason        account.Reason   `json:"reason"`
+	Message       string           `json:"message"`
+	RepairCommand string           `json:"action"` // the repair as a shell command, or ""
+	Warnings      []string         `json:"warnings,omitempty"`
 
 	LastSuccess       *time.Time `json:"last_success_time"`
 	CertificateExpiry *time.Time `json:"certificate_expiry_time"`
@@ -32,7 +32,7 @@ type PasswordUsage struct {
 // PasswordReader is a Vault client that has read a password.
 type PasswordReader struct {
 	Name       string    `json:"display_name"`
-	Entity     string    `json:"entity_id"`
+	EntityID   string    `json:"entity_id"`
 	LastReadAt time.Time `json:"time"`
 }
 
@@ -53,9 +53,11 @@ func (u PasswordUsage) HistoryTooShort(now time.Time) bool {
 	return since == nil || account.UsageHistoryTooShort(*since, now)
 }
 
-// NeedsPassword reports whether applications may depend on the integration's password. One that is not read from Vault may have copies,
+// AppsMayNeedPassword reports whether applications may depend on the integration's password. One that is not read from Vault may have copies,
 // so it counts as needed until applications read tokens.
-func (s Status) NeedsPassword() bool { return s.Access != account.AccessToken && !s.PasswordUnused }
+func (s Status) AppsMayNeedPassword() bool {
+	return s.Access != account.AccessToken && !s.PasswordUnused
+}
 
 // retirement returns the engine's decision on retiring the password of an integration whose token works. An older engine sends no decision,
 // so retirement then derives one from the reads of the password.
@@ -122,7 +124,7 @@ func (s Status) NextStep(now time.Time) MigrationStep {
 }
 
 // needsRepair reports whether the token is known not to work. An unreachable pod does not show that.
-func (t Token) needsRepair() bool {
+func (t TokenAccessStatus) needsRepair() bool {
 	fails := t.Severity == account.SeverityCritical && t.State != account.StateUnreachable
 	return t.Reason == account.ReasonSignerTrouble || fails
 }

@@ -17,7 +17,7 @@ func TestNextStep(t *testing.T) {
 		then := now.Add(-d)
 		return &then
 	}
-	works := &estate.Token{Signer: "fin", Severity: account.SeverityOK, Reason: account.ReasonLoggedIn, LastSuccess: ago(time.Hour)}
+	works := &estate.TokenAccessStatus{Signer: "fin", Severity: account.SeverityOK, Reason: account.ReasonLoggedIn, LastSuccess: ago(time.Hour)}
 	read := func(last time.Duration) estate.PasswordUsage {
 		return estate.PasswordUsage{
 			ProcessTrackedSince: ago(time.Hour),
@@ -33,17 +33,17 @@ func TestNextStep(t *testing.T) {
 	}{
 		"an engine without tokens":     {estate.Status{}, estate.StepUnknown},
 		"no signer":                    {estate.Status{Access: account.AccessPassword, Usage: read(0)}, estate.StepSigner},
-		"a token that was never tried": {estate.Status{Access: account.AccessBoth, Token: &estate.Token{Signer: "fin"}, Usage: read(0)}, estate.StepVerify},
+		"a token that was never tried": {estate.Status{Access: account.AccessBoth, Token: &estate.TokenAccessStatus{Signer: "fin"}, Usage: read(0)}, estate.StepVerify},
 		"a token that is refused": {
 			estate.Status{
-				Access: account.AccessBoth, Token: &estate.Token{Severity: account.SeverityCritical, LastSuccess: ago(time.Hour)},
+				Access: account.AccessBoth, Token: &estate.TokenAccessStatus{Severity: account.SeverityCritical, LastSuccess: ago(time.Hour)},
 			},
 			estate.StepToken,
 		},
 		"a signer in trouble": {
 			estate.Status{
 				Access: account.AccessBoth,
-				Token:  &estate.Token{Severity: account.SeverityWarning, Reason: account.ReasonSignerTrouble, LastSuccess: ago(time.Hour)},
+				Token:  &estate.TokenAccessStatus{Severity: account.SeverityWarning, Reason: account.ReasonSignerTrouble, LastSuccess: ago(time.Hour)},
 			},
 			estate.StepToken,
 		},

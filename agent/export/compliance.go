@@ -17,25 +17,25 @@ const (
 	Unknown      Verdict = "unknown"
 )
 
-// Reason is the reason for a verdict.
-type Reason string
+// ComplianceReason is the reason for a verdict.
+type ComplianceReason string
 
 // The reasons. If several apply, the first in this list is reported.
 const (
-	PasswordTooOld     Reason = "password_too_old"    // a password was older than password_max_age
-	RotationOverdue    Reason = "rotation_overdue"    // a scheduled rotation was late by more than rotationGrace
-	RecordIncomplete   Reason = "record_incomplete"   // the audit record does not cover the whole period
-	AgeAssumed         Reason = "age_assumed"         // a password's real age is unknown, because it was stored without password_set_time
-	AgeCorrected       Reason = "age_corrected"       // a password was too old by its stated date, which an operator later corrected
-	PasswordUnverified Reason = "password_unverified" // Oracle never accepted a stored password, so an older one may have been valid
-	NotInvalidated     Reason = "not_invalidated"     // a retired password exceeded password_max_age, and Oracle may still accept it
-	WithinPolicy       Reason = "within_policy"       // every password was replaced in time
-	NoLimit            Reason = "no_limit"            // the policy limits neither age nor rotation
-	NoPassword         Reason = "no_password"         // the integration used only tokens
+	PasswordTooOld     ComplianceReason = "password_too_old"    // a password was older than password_max_age
+	RotationOverdue    ComplianceReason = "rotation_overdue"    // a scheduled rotation was late by more than rotationGrace
+	RecordIncomplete   ComplianceReason = "record_incomplete"   // the audit record does not cover the whole period
+	AgeAssumed         ComplianceReason = "age_assumed"         // a password's real age is unknown, because it was stored without password_set_time
+	AgeCorrected       ComplianceReason = "age_corrected"       // a password was too old by its stated date, which an operator later corrected
+	PasswordUnverified ComplianceReason = "password_unverified" // Oracle never accepted a stored password, so an older one may have been valid
+	NotInvalidated     ComplianceReason = "not_invalidated"     // a retired password exceeded password_max_age, and Oracle may still accept it
+	WithinPolicy       ComplianceReason = "within_policy"       // every password was replaced in time
+	NoLimit            ComplianceReason = "no_limit"            // the policy limits neither age nor rotation
+	NoPassword         ComplianceReason = "no_password"         // the integration used only tokens
 )
 
 // Verdict returns the verdict that follows from r.
-func (r Reason) Verdict() Verdict {
+func (r ComplianceReason) Verdict() Verdict {
 	switch r {
 	case PasswordTooOld, RotationOverdue:
 		return NotCompliant
@@ -47,8 +47,8 @@ func (r Reason) Verdict() Verdict {
 }
 
 // graver returns the more serious of two reasons.
-func graver(a, b Reason) Reason {
-	for _, r := range []Reason{
+func graver(a, b ComplianceReason) ComplianceReason {
+	for _, r := range []ComplianceReason{
 		PasswordTooOld, RotationOverdue, RecordIncomplete, AgeAssumed, AgeCorrected, PasswordUnverified, NotInvalidated, WithinPolicy, NoLimit,
 	} {
 		if r == a || r == b {
@@ -69,9 +69,9 @@ func (p Period) contains(at time.Time) bool { return !at.Before(p.From) && at.Be
 // overdue reports whether a rotation under schedule s is late by more than its grace period. The start argument is when the schedule took
 // effect, and the since argument is when applications first got the password.
 func overdue(s account.RotationSchedule, start, since, now time.Time) bool {
-	now = now.Add(-max(rotationGrace, time.Duration(s.Window)*time.Second))
+	now = now.Add(-max(rotationGrace, time.Duration(s.WindowSeconds)*time.Second))
 	if s.Cron == "" {
-		return s.Period > 0 && now.After(start) && now.Sub(since) > time.Duration(s.Period)*time.Second
+		return s.PeriodSeconds > 0 && now.After(start) && now.Sub(since) > time.Duration(s.PeriodSeconds)*time.Second
 	}
 	slots, err := account.ParseCron(s.Cron)
 	return err == nil && now.After(slots.Next(clock.Later(start, since).UTC()))

@@ -33,27 +33,27 @@ type Engine interface {
 
 // Event is an entry of the audit record. Add fields at the end to keep the CSV column order.
 type Event struct {
-	Time         time.Time                   `json:"time"`
-	Mount        string                      `json:"mount"`
-	Kind         account.AuditKind           `json:"kind"`
-	EntryType    string                      `json:"entry_type"`
-	Name         string                      `json:"name"`
-	Actor        string                      `json:"actor"`
-	Result       account.AuditResult         `json:"result,omitempty"`
-	Reason       string                      `json:"reason,omitempty"`
-	Account      string                      `json:"account,omitempty"`
-	ServerURL    string                      `json:"server_url,omitempty"`
-	Version      json.Number                 `json:"credential_version,omitempty"`
-	Fields       []string                    `json:"fields,omitempty"`
-	RolesAdded   []string                    `json:"roles_added,omitempty"`
-	RolesRemoved []string                    `json:"roles_removed,omitempty"`
-	Alias        string                      `json:"alias,omitempty"`
-	Before       *account.PasswordAuditFacts `json:"before,omitempty"`
-	EntityID     string                      `json:"entity_id,omitempty"`
-	EntityName   string                      `json:"entity_name,omitempty"`
-	Values       map[string]string           `json:"values,omitempty"`
-	GapFrom      time.Time                   `json:"gap_from,omitzero"`
-	GapTo        time.Time                   `json:"gap_to,omitzero"`
+	Time              time.Time                   `json:"time"`
+	Mount             string                      `json:"mount"`
+	Kind              account.AuditKind           `json:"kind"`
+	EntryType         string                      `json:"entry_type"`
+	EntryName         string                      `json:"name"`
+	Actor             string                      `json:"actor"`
+	Result            account.AuditResult         `json:"result,omitempty"`
+	Reason            string                      `json:"reason,omitempty"`
+	Username          string                      `json:"account,omitempty"`
+	ServerURL         string                      `json:"server_url,omitempty"`
+	CredentialVersion json.Number                 `json:"credential_version,omitempty"`
+	Fields            []string                    `json:"fields,omitempty"`
+	RolesAdded        []string                    `json:"roles_added,omitempty"`
+	RolesRemoved      []string                    `json:"roles_removed,omitempty"`
+	CertificateAlias  string                      `json:"alias,omitempty"`
+	Before            *account.PasswordAuditFacts `json:"before,omitempty"`
+	EntityID          string                      `json:"entity_id,omitempty"`
+	EntityName        string                      `json:"entity_name,omitempty"`
+	Values            map[string]string           `json:"values,omitempty"`
+	GapFrom           time.Time                   `json:"gap_from,omitzero"`
+	GapTo             time.Time                   `json:"gap_to,omitzero"`
 }
 
 func (e Event) changes(fields ...string) bool {
@@ -77,8 +77,8 @@ type Summary struct {
 	NotRecorded   []string  `json:"not_recorded"` // what the engine cannot see
 }
 
-// An Export is a request for the audit record and the inventory of some mounts.
-type Export struct {
+// An Exporter is a request for the audit record and the inventory of some mounts.
+type Exporter struct {
 	Engine   Engine
 	Mounts   []estate.Mount
 	Period   Period                             // a zero From means the start of the audit record; a zero To means now
@@ -86,7 +86,7 @@ type Export struct {
 }
 
 // Write writes the export. It calls open to get a writer for each name in Files.
-func (x Export) Write(ctx context.Context, open func(name string) io.Writer) ([]Summary, error) {
+func (x Exporter) Write(ctx context.Context, open func(name string) io.Writer) ([]Summary, error) {
 	document := bufio.NewWriter(open(jsonFile))
 	fmt.Fprintf(document, `{"schema": %q`, Schema)
 	events := newTable[Event](bufio.NewWriter(open(eventsFile)), document, "events")
@@ -112,7 +112,7 @@ func (x Export) Write(ctx context.Context, open func(name string) io.Writer) ([]
 }
 
 // writeMount writes the events of one mount that lie in the period, and returns the mount's summary and inventory.
-func (x Export) writeMount(ctx context.Context, mount estate.Mount, events *table[Event]) (Summary, []User, error) {
+func (x Exporter) writeMount(ctx context.Context, mount estate.Mount, events *table[Event]) (Summary, []User, error) {
 	// The first page says since when the record is complete, which is where the period begins by default.
 	record := pager{engine: x.Engine, mount: mount.Path, limit: maxPageSize}
 	page, err := record.read(ctx, "")
@@ -125,7 +125,7 @@ func (x Export) writeMount(ctx context.Context, mount estate.Mount, events *tabl
 	}
 
 	// The engine rounds Generated down to whole seconds, so add one to include the events of that last second.
-	now := mount.Generated.Add(time.Second)
+	now := mount.ReportGeneratedAt.Add(time.Second)
 	period := Period{From: cmp.Or(x.Period.From, page.CompleteSince), To: clock.Earlier(cmp.Or(x.Period.To, now), now)}
 	if !period.From.Before(period.To) {
 		return Summary{}, nil, fmt.Errorf("the period from %s to %s is empty: correct --from or --to",
@@ -136,11 +136,11 @@ func (x Export) writeMount(ctx context.Context, mount estate.Mount, events *tabl
 		Mount:         mount.Path,
 		From:          period.From,
 		To:            period.To,
-		Generated:     mount.Generated,
+		Generated:     mount.ReportGeneratedAt,
 		CompleteSince: page.CompleteSince,
 		NotRecorded:   auditLimitationTexts(),
 	}
-	inventory := newInventory(period, s.CompleteSince, schedules)
+	inventory := newComplianceCalculator(period, s.CompleteSince, schedules)
 	dayOfRecord := func(at time.Time) int { return max(0, int(at.Sub(s.CompleteSince).Hours()/24)) + 1 }
 
 	for {
@@ -163,7 +163,7 @@ func (x Export) writeMount(ctx context.Context, mount estate.Mount, events *tabl
 		}
 	}
 
-	inventory.damaged = s.Damaged > 0
+	inventory.hasUnreadableEvent = s.Damaged > 0
 	users := inventory.finish(mount, now)
 	s.Gaps = inventory.gaps
 	s.Complete = !period.From.Before(s.CompleteSince) && s.Damaged == 0 && len(inventory.gaps) == 0
@@ -198,7 +198,7 @@ func (s *Summary) countVerdicts(users []User) {
 	s.Unknown = counts[Unknown]
 }
 
-func (x Export) readSchedules(ctx context.Context, mount string) (map[string]account.RotationSchedule, error) {
+func (x Exporter) readSchedules(ctx context.Context, mount string) (map[string]account.RotationSchedule, error) {
 	names, err := x.Engine.List(ctx, mount, "policies")
 	if err != nil {
 		return nil, err

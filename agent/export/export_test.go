@@ -60,15 +60,15 @@ func (f fakeEngine) Read(_ context.Context, _, _ string, query url.Values, out a
 }
 
 // exportOf returns an export of the integration "gl", whose password was set on a day. more overrides members of its status.
-func exportOf(t *testing.T, f fakeEngine, period Period, set int, more string) Export {
+func exportOf(t *testing.T, f fakeEngine, period Period, set int, more string) Exporter {
 	t.Helper()
 	status, err := estate.ReadStatus("m", "gl", fmt.Appendf(nil, `{"state":"ok","policy":"p","password_set_time":%q,"rules":{"password_max_age":%d}%s}`,
 		day(set).Format(time.RFC3339), 90*daySeconds, more))
 	if err != nil {
 		t.Fatal(err)
 	}
-	mount := estate.Mount{Path: "m", Generated: day(200), Statuses: []estate.Status{status}}
-	return Export{Engine: f, Mounts: []estate.Mount{mount}, Period: period, Progress: func(int, int, string) {}}
+	mount := estate.Mount{Path: "m", ReportGeneratedAt: day(200), Statuses: []estate.Status{status}}
+	return Exporter{Engine: f, Mounts: []estate.Mount{mount}, Period: period, Progress: func(int, int, string) {}}
 }
 
 type document struct {
@@ -77,7 +77,7 @@ type document struct {
 	Summary   []Summary
 }
 
-func write(t *testing.T, x Export) (d document, files map[string]*bytes.Buffer) {
+func write(t *testing.T, x Exporter) (d document, files map[string]*bytes.Buffer) {
 	t.Helper()
 	files = map[string]*bytes.Buffer{}
 	_, err := x.Write(t.Context(), func(name string) io.Writer {
@@ -92,7 +92,7 @@ func write(t *testing.T, x Export) (d document, files map[string]*bytes.Buffer) 
 
 // event returns an event of "gl" on the day on. Before the event, the password was one from the day set.
 func event(kind account.AuditKind, on, set int, fields ...string) Event {
-	e := Event{Time: day(on), Kind: kind, EntryType: "integration", Name: "gl", Fields: fields}
+	e := Event{Time: day(on), Kind: kind, EntryType: "integration", EntryName: "gl", Fields: fields}
 	e.Before = &account.PasswordAuditFacts{Policy: "p", MaxAgeSeconds: 90 * daySeconds, SetTime: day(set)}
 	if kind == account.AuditRotation {
 		e.Result = account.ResultRotated
@@ -104,7 +104,7 @@ func TestCompliance(t *testing.T) {
 	rotated := func(on, set int) Event { return event("rotation", on, set) }
 	policy := func(on int, earlierDays int64, earlier schedule) Event {
 		before := &account.PasswordAuditFacts{MaxAgeSeconds: earlierDays * daySeconds, RotationSchedule: earlier}
-		return Event{Time: day(on), Kind: "change", EntryType: "policy", Name: "p", Before: before}
+		return Event{Time: day(on), Kind: "change", EntryType: "policy", EntryName: "p", Before: before}
 	}
 	created := event("create", 150, 0)
 	failed := rotated(180, 150)
@@ -117,13 +117,13 @@ func TestCompliance(t *testing.T) {
 	replaced.Before = corrected.Before
 
 	inTime, late := []Event{rotated(70, -10), rotated(150, 70)}, []Event{rotated(150, 0)}
-	monthly := schedule{Period: 30 * daySeconds}
+	monthly := schedule{PeriodSeconds: 30 * daySeconds}
 	for name, c := range map[string]struct {
 		events            []Event
 		from, to, damaged int
 		schedule          schedule
 		status            string
-		want              Reason
+		want              ComplianceReason
 	}{
 		"in time":                           {events: inTime, want: WithinPolicy},
 		"late, though fine today":           {events: late, want: PasswordTooOld},
@@ -188,7 +188,7 @@ func TestCompliance(t *testing.T) {
 			f := fakeEngine{events: c.events, schedule: c.schedule, damaged: c.damaged}
 			d, _ := write(t, exportOf(t, f, Period{day(c.from), day(cmp.Or(c.to, 365))}, 150, c.status))
 			rows := 1 + strings.Count(c.status, "standby")
-			if len(d.Inventory) != rows || d.Inventory[0].Reason != c.want || d.Inventory[0].Compliance != c.want.Verdict() {
+			if len(d.Inventory) != rows || d.Inventory[0].ComplianceReason != c.want || d.Inventory[0].Compliance != c.want.Verdict() {
 				t.Errorf("got %+v, want %s", d.Inventory, c.want)
 			}
 			if d.Summary[0].Complete != (c.from >= 0 && c.damaged == 0) {
@@ -216,7 +216,7 @@ func TestInventoryListsUsersOfPeriod(t *testing.T) {
 
 func TestUnexplainedVersionIsReportedAsGap(t *testing.T) {
 	created, rotated := event("create", 150, 0), event("rotation", 170, 150)
-	created.Version = "1"
+	created.CredentialVersion = "1"
 
 	for _, c := range []struct {
 		event, status int
@@ -226,7 +226,7 @@ func TestUnexplainedVersionIsReportedAsGap(t *testing.T) {
 		{3, 3, "2026-05-31T00:00:00Z to 2026-06-20T00:00:00Z (events_missing)"},
 		{2, 3, "2026-06-20T00:00:00Z to 2026-07-20T00:00:01Z (events_missing)"},
 	} {
-		rotated.Version = json.Number(strconv.Itoa(c.event))
+		rotated.CredentialVersion = json.Number(strconv.Itoa(c.event))
 		f := fakeEngine{events: []Event{created, rotated}}
 		d, _ := write(t, exportOf(t, f, Period{}, 170, fmt.Sprintf(`,"credential_version":%d`, c.status)))
 		if s, complete := d.Summary[0], c.want == ""; s.Gaps.String() != c.want || s.Complete != complete || (s.Compliant == 1) != complete {

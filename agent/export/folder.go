@@ -21,7 +21,7 @@ func Files() []string { return []string{eventsFile, inventoryFile, summaryFile, 
 
 // WriteFolder writes the export to dir, which it creates if necessary. It writes temporary files and renames them once all are
 // complete. An interrupted export therefore leaves no truncated file and does not overwrite an earlier export.
-func (x Export) WriteFolder(ctx context.Context, dir string) ([]Summary, error) {
+func (x Exporter) WriteFolder(ctx context.Context, dir string) ([]Summary, error) {
 	if err := os.MkdirAll(dir, 0o750); err != nil {
 		return nil, fmt.Errorf("create the folder: %w", err)
 	}

@@ -13,65 +13,65 @@ import (
 // User is a row of the inventory: an Oracle user that an integration had during the period.
 // Add fields at the end to keep the CSV column order.
 type User struct {
-	Mount           string    `json:"mount"`
-	Name            string    `json:"name"`
-	Username        string    `json:"username"`
-	StandbyUsername string    `json:"standby_username,omitempty"`
-	ServerURL       string    `json:"server_url"`
-	Owner           string    `json:"owner,omitempty"`
-	Description     string    `json:"description,omitempty"`
-	Policy          string    `json:"policy"`
-	Compliance      Verdict   `json:"compliance"`
-	Reason          Reason    `json:"compliance_reason"`
-	JudgedFrom      time.Time `json:"judged_from"`
-	JudgedTo        time.Time `json:"judged_to"`
-	CompleteSince   time.Time `json:"record_complete_since"`
-	OldestDays      int       `json:"oldest_password_days"`
-	Rotations       int       `json:"rotations"`
-	FailedRotations int       `json:"failed_rotations"`
-	RoleChanges     int       `json:"role_changes"`
-	Created         time.Time `json:"created_time,omitzero"`
-	Deleted         time.Time `json:"deleted_time,omitzero"`
+	Mount              string           `json:"mount"`
+	Name               string           `json:"name"`
+	Username           string           `json:"username"`
+	StandbyUsername    string           `json:"standby_username,omitempty"`
+	ServerURL          string           `json:"server_url"`
+	Owner              string           `json:"owner,omitempty"`
+	Description        string           `json:"description,omitempty"`
+	Policy             string           `json:"policy"`
+	Compliance         Verdict          `json:"compliance"`
+	ComplianceReason   ComplianceReason `json:"compliance_reason"`
+	JudgedFrom         time.Time        `json:"judged_from"`
+	JudgedTo           time.Time        `json:"judged_to"`
+	CompleteSince      time.Time        `json:"record_complete_since"`
+	OldestPasswordDays int              `json:"oldest_password_days"`
+	Rotations          int              `json:"rotations"`
+	FailedRotations    int              `json:"failed_rotations"`
+	RoleChanges        int              `json:"role_changes"`
+	Created            time.Time        `json:"created_time,omitzero"`
+	Deleted            time.Time        `json:"deleted_time,omitzero"`
 
 	// The next fields describe the time of the export. They are empty if the integration no longer has the user.
-	State        account.State      `json:"state,omitempty"`
-	Access       account.AccessKind `json:"access,omitempty"`
-	AutoRotate   bool               `json:"auto_rotate"`
-	PasswordSet  time.Time          `json:"password_set_time,omitzero"`
-	MaxAgeDays   int64              `json:"password_max_age_days"`
-	LastRotation time.Time          `json:"last_rotation_time,omitzero"`
-	Directory    string             `json:"directory,omitempty"`
-	Signer       string             `json:"signer,omitempty"`
-	Roles        []string           `json:"roles,omitempty"`
-	Invalidated  bool               `json:"password_invalidated"`
+	State         account.State      `json:"state,omitempty"`
+	Access        account.AccessKind `json:"access,omitempty"`
+	AutoRotate    bool               `json:"auto_rotate"`
+	PasswordSetAt time.Time          `json:"password_set_time,omitzero"`
+	MaxAgeDays    int64              `json:"password_max_age_days"`
+	LastRotation  time.Time          `json:"last_rotation_time,omitzero"`
+	Directory     string             `json:"directory,omitempty"`
+	Signer        string             `json:"signer,omitempty"`
+	Roles         []string           `json:"roles,omitempty"`
+	Invalidated   bool               `json:"password_invalidated"`
 
 	// LeftIntegrationAt is when the integration stopped using the user. It is zero if the user stayed until the integration was deleted, or
 	// is still in use.
 	LeftIntegrationAt time.Time `json:"removed_time,omitzero"`
 
-	PasswordDateSource string `json:"password_set_source,omitempty"` // the source of PasswordSet
+	PasswordDateSource string `json:"password_set_source,omitempty"` // the source of PasswordSetAt
 
 	// ClientID is set if the integration has a client secret. The age and the verdict in the row then describe that secret.
-	ClientID         string    `json:"client_id,omitempty"`
-	SecretSet        time.Time `json:"client_secret_set_time,omitzero"`
-	SecretMaxAgeDays int64     `json:"client_secret_max_age_days,omitempty"`
+	ClientID          string    `json:"client_id,omitempty"`
+	ClientSecretSetAt time.Time `json:"client_secret_set_time,omitzero"`
+	SecretMaxAgeDays  int64     `json:"client_secret_max_age_days,omitempty"`
 }
 
-// An inventory computes the compliance of one mount's users from audit events. It does no I/O and retains only policy events and gaps.
-type inventory struct {
+// A complianceCalculator computes the compliance of one mount's users from audit events. It does no I/O and retains only policy events and gaps.
+type complianceCalculator struct {
 	period        Period
 	completeSince time.Time
 	schedules     map[string]account.RotationSchedule // the current schedule of each policy, by name
 
-	policyChanges map[string][]Event   // by policy, oldest first
-	latest        map[string]*timeline // the newest timeline for each name; a name can be reused after a deletion
-	timelines     []*timeline
-	gaps          Gaps // the gaps that overlap the period; the missing events may have concerned any integration
-	damaged       bool // an event could not be read, and may have concerned any integration
+	policyChanges      map[string][]Event   // by policy, oldest first
+	latest             map[string]*timeline // the newest timeline for each name; a name can be reused after a deletion
+	timelines          []*timeline
+	gaps               Gaps // the gaps that overlap the period; the missing events may have concerned any integration
+	hasUnreadableEvent bool // an event could not be read, and may have concerned any integration
 }
 
-func newInventory(period Period, completeSince time.Time, schedules map[string]account.RotationSchedule) *inventory {
-	return &inventory{
+func newComplianceCalculator(period Period, completeSince time.Time, schedules map[string]account.RotationSchedule) *complianceCalculator {
+	return &complianceCalculator{
 		period:        period,
 		completeSince: completeSince,
 		schedules:     schedules,
@@ -80,7 +80,7 @@ func newInventory(period Period, completeSince time.Time, schedules map[string]a
 	}
 }
 
-func (v *inventory) ensureTimeline(name string) *timeline {
+func (v *complianceCalculator) ensureTimeline(name string) *timeline {
 	if v.latest[name] == nil {
 		v.latest[name] = &timeline{name: name}
 		v.timelines = append(v.timelines, v.latest[name])
@@ -90,50 +90,50 @@ func (v *inventory) ensureTimeline(name string) *timeline {
 
 // addPage processes the next audit events. The inventory replays events up to now, when the statuses were read, and ends with those statuses.
 // Later events would be out of order, so they go to addEventNewerThanStatus.
-func (v *inventory) addPage(events []Event, now time.Time) {
+func (v *complianceCalculator) addPage(events []Event, now time.Time) {
 	for _, e := range events {
 		if e.Time.Before(now) {
-			v.add(e)
+			v.applyEvent(e)
 		} else {
 			v.addEventNewerThanStatus(e)
 		}
 	}
 }
 
-// add processes the next audit event. Pass events outside the period too, because they describe passwords used in the period.
-func (v *inventory) add(e Event) {
+// applyEvent processes the next audit event. Pass events outside the period too, because they describe passwords used in the period.
+func (v *complianceCalculator) applyEvent(e Event) {
 	switch {
 	case e.Kind == account.AuditGap:
-		v.addGap(account.AuditRecordGap{From: e.GapFrom, To: e.GapTo, Reason: account.GapReason(e.Reason)})
+		v.addGap(account.AuditRecordGap{From: e.GapFrom, To: e.GapTo, Reason: account.AuditGapReason(e.Reason)})
 	case e.EntryType == "policy" && e.Before != nil:
-		v.policyChanges[e.Name] = append(v.policyChanges[e.Name], e)
+		v.policyChanges[e.EntryName] = append(v.policyChanges[e.EntryName], e)
 	case e.EntryType == "integration":
 		if e.Kind == account.AuditCreate {
-			delete(v.latest, e.Name)
+			delete(v.latest, e.EntryName)
 		}
-		v.addTo(v.ensureTimeline(e.Name), e)
+		v.addTo(v.ensureTimeline(e.EntryName), e)
 	}
 }
 
 // addEventNewerThanStatus processes an event from after the time of the statuses. It records a gap as usual. For an integration's event, it
 // turns off the comparison of credential_version: a status that was read late may already show the event's version, which would look like
 // missing events.
-func (v *inventory) addEventNewerThanStatus(e Event) {
-	if t := v.latest[e.Name]; e.Kind == account.AuditGap {
-		v.add(e)
+func (v *complianceCalculator) addEventNewerThanStatus(e Event) {
+	if t := v.latest[e.EntryName]; e.Kind == account.AuditGap {
+		v.applyEvent(e)
 	} else if t != nil && e.EntryType == "integration" {
 		t.version = 0
 	}
 }
 
-func (v *inventory) addGap(gap account.AuditRecordGap) {
+func (v *complianceCalculator) addGap(gap account.AuditRecordGap) {
 	if gap.From.Before(v.period.To) && !gap.To.Before(v.period.From) {
 		v.gaps = v.gaps.with(gap)
 	}
 }
 
 // recordVersionGap records a gap if credential_version has grown by more than allowedGrowth since the last event.
-func (v *inventory) recordVersionGap(t *timeline, version, allowedGrowth int64, at time.Time) {
+func (v *complianceCalculator) recordVersionGap(t *timeline, version, allowedGrowth int64, at time.Time) {
 	if t.version > 0 && version > t.version+allowedGrowth {
 		v.addGap(account.AuditRecordGap{From: t.versionTime, To: at, Reason: account.GapEventsMissing})
 	}
@@ -144,7 +144,7 @@ func (v *inventory) recordVersionGap(t *timeline, version, allowedGrowth int64, 
 }
 
 // addTo applies an integration's event to the timeline t, and then to the row of the user that the event names.
-func (v *inventory) addTo(t *timeline, e Event) {
+func (v *complianceCalculator) addTo(t *timeline, e Event) {
 	switch e.Kind {
 	case account.AuditCreate:
 		t.begin(e)
@@ -154,29 +154,29 @@ func (v *inventory) addTo(t *timeline, e Event) {
 		v.ensureUserRow(t, e)
 	}
 
-	if r := t.rowOf(e.Account); r != nil {
+	if r := t.findLatestRow(e.Username); r != nil {
 		v.addToRow(r, e)
 	}
 }
 
 // ensureUserRow adds a row for the user that an event names, if the user has none and the event lists the integration's users or records a
 // change of roles. For an invalidation that lists the users, it always judges the time up to the event.
-func (v *inventory) ensureUserRow(t *timeline, e Event) {
-	hasRow := t.rowOf(e.Account) != nil
+func (v *complianceCalculator) ensureUserRow(t *timeline, e Event) {
+	hasRow := t.findLatestRow(e.Username) != nil
 	listsUsers := e.Before != nil && len(e.Before.Users) > 0
 
 	switch {
 	case listsUsers && (!hasRow || e.Kind == account.AuditInvalidation):
 		v.applyFactsAndJudge(t, e.Before, "", e.Time)
 	case e.Kind == account.AuditRoles && !hasRow:
-		t.username = cmp.Or(t.username, e.Account)
-		t.setUsers(t.usersOf(nil, e.Account))
+		t.username = cmp.Or(t.username, e.Username)
+		t.updateActiveUsers(t.factsPerUser(nil, e.Username))
 	}
 }
 
 // addToRow updates a user's row with an event. It records whether the user's old password was invalidated or forgotten, and counts the
 // rotations and role changes that lie in the period.
-func (v *inventory) addToRow(r *row, e Event) {
+func (v *complianceCalculator) addToRow(r *userRowBuilder, e Event) {
 	switch {
 	case e.Kind == account.AuditInvalidation:
 		r.setInvalidated(e.Result == account.ResultVerified)
@@ -196,9 +196,9 @@ func (v *inventory) addToRow(r *row, e Event) {
 
 // addChange processes the event of a change, a rotation or a deletion. It evaluates compliance up to the event, and then applies the event to
 // the timeline.
-func (v *inventory) addChange(t *timeline, e Event) {
+func (v *complianceCalculator) addChange(t *timeline, e Event) {
 	// Only a new password or user raises credential_version, and only by one. Any other increase shows that events are missing.
-	version, _ := e.Version.Int64() // zero if the event has none
+	version, _ := e.CredentialVersion.Int64() // zero if the event has none
 	var allowedGrowth int64
 	if e.Kind == account.AuditRotation || e.changes("password", "username") {
 		allowedGrowth = 1
@@ -207,7 +207,7 @@ func (v *inventory) addChange(t *timeline, e Event) {
 
 	// If the earlier user name or URL is unknown, take it from the event, unless the event changed it.
 	if t.username == "" && !e.changes("username") {
-		t.username = e.Account
+		t.username = e.Username
 	}
 	if t.serverURL == "" && !e.changes("server_url") {
 		t.serverURL = e.ServerURL
@@ -215,7 +215,7 @@ func (v *inventory) addChange(t *timeline, e Event) {
 
 	rotatedUser := ""
 	if e.Kind == account.AuditRotation {
-		rotatedUser = e.Account
+		rotatedUser = e.Username
 	}
 	v.applyFactsAndJudge(t, e.Before, rotatedUser, e.Time)
 	t.apply(e)
@@ -223,7 +223,7 @@ func (v *inventory) addChange(t *timeline, e Event) {
 	// Events that earlier releases of the engine wrote name only the current user. After a change of users, keep only that one.
 	listsUsers := e.Before != nil && len(e.Before.Users) > 0
 	if e.changes("username", "standby_username") && !listsUsers {
-		t.setUsers([]account.UserAuditFacts{{Username: t.username}})
+		t.updateActiveUsers([]account.UserAuditFacts{{Username: t.username}})
 	}
 	if e.Kind == account.AuditDelete {
 		t.deleted = e.Time
@@ -232,9 +232,9 @@ func (v *inventory) addChange(t *timeline, e Event) {
 
 // applyFactsAndJudge evaluates compliance for the interval [t.judgedUntil, until], where facts describe the end of the interval and may be
 // nil. It splits the interval at each policy change, so that each part is checked against the limits in effect at the time.
-func (v *inventory) applyFactsAndJudge(t *timeline, facts *account.PasswordAuditFacts, rotated string, until time.Time) {
-	users := t.usersOf(facts, rotated)
-	t.setUsers(users)
+func (v *complianceCalculator) applyFactsAndJudge(t *timeline, facts *account.PasswordAuditFacts, rotated string, until time.Time) {
+	users := t.factsPerUser(facts, rotated)
+	t.updateActiveUsers(users)
 	if facts == nil {
 		v.judge(t, nil, until)
 		return
@@ -258,20 +258,20 @@ func (v *inventory) applyFactsAndJudge(t *timeline, facts *account.PasswordAudit
 const usePerUserMaxAge = -1
 
 // finish returns the inventory's rows, ordered by name. Call it after the last event has been added.
-func (v *inventory) finish(mount estate.Mount, now time.Time) []User {
+func (v *complianceCalculator) finish(mount estate.Mount, now time.Time) []User {
 	for _, status := range mount.Statuses {
 		v.addStatus(v.ensureTimeline(status.Name), status, now)
 	}
 
 	var users []User
 	for _, t := range v.timelines {
-		if len(t.rows) == 0 { // the integration was created, and then vanished without an event
-			t.setUsers(t.usersOf(nil, ""))
+		if len(t.userRows) == 0 { // the integration was created, and then vanished without an event
+			t.updateActiveUsers(t.factsPerUser(nil, ""))
 		}
 		first := len(users)
-		for _, r := range t.rows {
+		for _, r := range t.userRows {
 			r.Mount = mount.Path
-			if v.setFinalVerdict(t, r) {
+			if v.setComplianceVerdict(t, r) {
 				users = append(users, r.User)
 			}
 		}
@@ -297,41 +297,41 @@ func mergeStandbyVerdict(rows []User) {
 		return
 	}
 
-	pair.Reason = graver(pair.Reason, rows[j].Reason)
-	pair.OldestDays = max(pair.OldestDays, rows[j].OldestDays)
-	pair.Compliance = pair.Reason.Verdict()
+	pair.ComplianceReason = graver(pair.ComplianceReason, rows[j].ComplianceReason)
+	pair.OldestPasswordDays = max(pair.OldestPasswordDays, rows[j].OldestPasswordDays)
+	pair.Compliance = pair.ComplianceReason.Verdict()
 	pair.Rotations += rows[j].Rotations
 	pair.FailedRotations += rows[j].FailedRotations
 	pair.RoleChanges += rows[j].RoleChanges
 }
 
-// setFinalVerdict gives a row its verdict, and reports whether the integration had the user during the period.
-func (v *inventory) setFinalVerdict(t *timeline, r *row) bool {
+// setComplianceVerdict gives a row its verdict, and reports whether the integration had the user during the period.
+func (v *complianceCalculator) setComplianceVerdict(t *timeline, r *userRowBuilder) bool {
 	r.Created = t.created
 	r.Deleted = t.deleted
 	r.CompleteSince = v.completeSince
 	r.JudgedFrom = clock.Later(r.joinedIntegrationAt, v.period.From)
 	r.JudgedTo = clock.Earlier(cmp.Or(r.LeftIntegrationAt, t.deleted, v.period.To), v.period.To)
-	vanished := !t.exists && t.deleted.IsZero()
-	if r.JudgedFrom.Before(v.completeSince) || v.damaged || vanished || v.gaps.overlap(r.JudgedFrom, r.JudgedTo) {
-		r.Reason = graver(r.Reason, RecordIncomplete)
+	vanished := !t.existsAtExport && t.deleted.IsZero()
+	if r.JudgedFrom.Before(v.completeSince) || v.hasUnreadableEvent || vanished || v.gaps.overlap(r.JudgedFrom, r.JudgedTo) {
+		r.ComplianceReason = graver(r.ComplianceReason, RecordIncomplete)
 	}
 
-	r.judgeAndClearPassword()
-	r.Reason = cmp.Or(r.Reason, RecordIncomplete)
-	r.Compliance = r.Reason.Verdict()
+	r.judgeAndUntrackPassword()
+	r.ComplianceReason = cmp.Or(r.ComplianceReason, RecordIncomplete)
+	r.Compliance = r.ComplianceReason.Verdict()
 	return v.period.contains(r.JudgedFrom) && !r.JudgedTo.Before(v.period.From)
 }
 
 // addStatus evaluates compliance from an integration's last event until now, and copies its status into the rows of its present users.
-func (v *inventory) addStatus(t *timeline, status estate.Status, now time.Time) {
+func (v *complianceCalculator) addStatus(t *timeline, status estate.Status, now time.Time) {
 	v.recordVersionGap(t, status.CredentialVersion, 0, now)
 	v.applyFactsAndJudge(t, v.factsOf(status), "", now)
-	t.exists = true
+	t.existsAtExport = true
 	t.deleted = time.Time{} // the integration still exists, so any delete event came from an interrupted deletion
 
 	// Former users get the integration's labels too.
-	for _, r := range t.rows {
+	for _, r := range t.userRows {
 		r.Owner = status.Owner
 		r.Description = status.Description
 	}
@@ -346,7 +346,7 @@ func (v *inventory) addStatus(t *timeline, status estate.Status, now time.Time) 
 }
 
 // factsOf converts a status to the facts that an audit event would carry, so that both can be evaluated in the same way.
-func (v *inventory) factsOf(status estate.Status) *account.PasswordAuditFacts {
+func (v *complianceCalculator) factsOf(status estate.Status) *account.PasswordAuditFacts {
 	facts := &account.PasswordAuditFacts{
 		Policy:           status.Policy,
 		RotationSchedule: v.schedules[status.Policy],
@@ -359,7 +359,7 @@ func (v *inventory) factsOf(status estate.Status) *account.PasswordAuditFacts {
 	for _, a := range accounts[min(len(status.Users), len(accounts)):] {
 		user := account.UserAuditFacts{
 			Username:            a.Username,
-			MaxAgeSeconds:       a.Rules.MaxAge,
+			MaxAgeSeconds:       a.Rules.MaxAgeSeconds,
 			MaxAgeFromDirectory: a.Rules.Source == "directory",
 		}
 		if status.Access != account.AccessToken {
@@ -391,12 +391,12 @@ func (u *User) fillFromStatus(status, a estate.Status) {
 	}
 
 	if status.HasClientSecret() && len(status.Users) > 0 {
-		u.SecretSet = status.Users[0].SetTime
+		u.ClientSecretSetAt = status.Users[0].SetTime
 		u.SecretMaxAgeDays = status.Users[0].MaxAgeSeconds / int64(account.Day/time.Second)
 	}
 	if status.Access != account.AccessToken {
-		u.PasswordSet = passwordSetAt(a)
+		u.PasswordSetAt = passwordSetAt(a)
 		u.PasswordDateSource = a.PasswordSetSource
-		u.MaxAgeDays = a.Rules.MaxAge / int64(account.Day/time.Second)
+		u.MaxAgeDays = a.Rules.MaxAgeSeconds / int64(account.Day/time.Second)
 	}
 }

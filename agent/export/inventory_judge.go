@@ -12,7 +12,7 @@ import (
 
 // judge evaluates compliance for the interval [t.judgedUntil, until], and advances t.judgedUntil. The limits are those that the policy had in
 // the interval, or nil if they are unknown.
-func (v *inventory) judge(t *timeline, limits *account.PasswordAuditFacts, until time.Time) {
+func (v *complianceCalculator) judge(t *timeline, limits *account.PasswordAuditFacts, until time.Time) {
 	if limits != nil && limits.RotationSchedule != t.schedule {
 		t.schedule = limits.RotationSchedule
 		t.scheduleStart = t.judgedUntil
@@ -35,7 +35,7 @@ func (v *inventory) judge(t *timeline, limits *account.PasswordAuditFacts, until
 
 	for _, r := range t.active {
 		if limits == nil {
-			r.Reason = graver(r.Reason, RecordIncomplete)
+			r.ComplianceReason = graver(r.ComplianceReason, RecordIncomplete)
 			continue
 		}
 
@@ -49,12 +49,12 @@ func (v *inventory) judge(t *timeline, limits *account.PasswordAuditFacts, until
 			maxAge = r.password.MaxAgeSeconds
 		}
 		r.recordPolicyLimitsUntil(end, maxAge, schedule)
-		r.Reason = graver(r.Reason, v.judgeSchedule(t, end))
+		r.ComplianceReason = graver(r.ComplianceReason, v.judgeSchedule(t, end))
 	}
 }
 
 // judgeSchedule compares the time for which applications have had the current password with the rotation schedule.
-func (v *inventory) judgeSchedule(t *timeline, end time.Time) Reason {
+func (v *complianceCalculator) judgeSchedule(t *timeline, end time.Time) ComplianceReason {
 	p := t.active[0].password
 	// Earlier releases did not record FirstStoredAt. Without it, estimate since when applications have had the password.
 	since := cmp.Or(p.FirstStoredAt, clock.Later(p.SetTime, t.passwordServedSince))

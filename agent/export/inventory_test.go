@@ -40,8 +40,8 @@ func TestInventoryCountsEventsOfPeriod(t *testing.T) {
 	if u.RoleChanges != 1 {
 		t.Errorf("RoleChanges = %v, want 1", u.RoleChanges)
 	}
-	if u.OldestDays != 80 {
-		t.Errorf("OldestDays = %v, want 80", u.OldestDays)
+	if u.OldestPasswordDays != 80 {
+		t.Errorf("OldestDays = %v, want 80", u.OldestPasswordDays)
 	}
 }
 

@@ -13,10 +13,10 @@ import (
 type timeline struct {
 	name             string
 	created, deleted time.Time
-	exists           bool // the integration exists at the time of the export
+	existsAtExport   bool // the integration exists at the time of the export
 
-	rows   []*row // a row for each time that a user joined the integration
-	active []*row // the users at judgedUntil: the current one, and then a pair's standby
+	userRows []*userRowBuilder // a row for each time that a user joined the integration
+	active   []*userRowBuilder // the users at judgedUntil: the current one, and then a pair's standby
 
 	judgedUntil         time.Time // compliance has been evaluated up to this time
 	passwordServedSince time.Time // when applications first got the current password; zero if no audit event shows that
@@ -32,8 +32,8 @@ type timeline struct {
 	allPasswordsStoredSince time.Time // Vault has held every password of the integration since this time
 }
 
-// A row accumulates the inventory row of one Oracle user.
-type row struct {
+// A userRowBuilder accumulates the inventory row of one Oracle user.
+type userRowBuilder struct {
 	User
 	joinedIntegrationAt   time.Time // zero if the user joined before the audit record began
 	password              trackedPassword
@@ -48,7 +48,7 @@ type trackedPassword struct {
 	earliestCompliantSetTime time.Time // a password set before this time has exceeded an age limit; zero if no limit has applied
 	hadRotationSchedule      bool      // a rotation schedule applied to the password at some time in the period
 	storedUntil              time.Time // the last time in the period at which Vault held the password; zero if none
-	replaced                 time.Time // when an operator's write replaced the password; zero if none did
+	replacedByOperatorAt     time.Time // when an operator's write replaced the password; zero if none did
 }
 
 // begin starts the timeline with the event that created the integration.
@@ -57,15 +57,15 @@ func (t *timeline) begin(e Event) {
 	t.judgedUntil = e.Time
 	t.passwordServedSince = e.Time
 	t.allPasswordsStoredSince = e.Time
-	t.username = e.Account
+	t.username = e.Username
 	t.serverURL = e.ServerURL
-	t.version, _ = e.Version.Int64()
+	t.version, _ = e.CredentialVersion.Int64()
 	t.versionTime = e.Time
 }
 
-// usersOf returns the facts about each user of the integration. Facts that earlier releases recorded name no user and, for a pair, describe
-// only the older password. usersOf copies such facts to each known user: the current one, the one named by rotated, and the active ones.
-func (t *timeline) usersOf(facts *account.PasswordAuditFacts, rotated string) (users []account.UserAuditFacts) {
+// factsPerUser returns the facts about each user of the integration. Facts that earlier releases recorded name no user and, for a pair, describe
+// only the older password. factsPerUser copies such facts to each known user: the current one, the one named by rotated, and the active ones.
+func (t *timeline) factsPerUser(facts *account.PasswordAuditFacts, rotated string) (users []account.UserAuditFacts) {
 	if facts != nil && len(facts.Users) > 0 {
 		return facts.Users
 	}
@@ -100,15 +100,15 @@ func sameUser(a, b string) bool { return account.IDOf(a, "") == account.IDOf(b, 
 
 func samePod(a, b string) bool { return account.IDOf("", a) == account.IDOf("", b) }
 
-// setUsers sets the integration's active users from t.judgedUntil on. It adds a row for each new user, and marks the rows of users that are
+// updateActiveUsers sets the integration's active users from t.judgedUntil on. It adds a row for each new user, and marks the rows of users that are
 // not listed as having left.
-func (t *timeline) setUsers(users []account.UserAuditFacts) {
-	var active []*row
+func (t *timeline) updateActiveUsers(users []account.UserAuditFacts) {
+	var active []*userRowBuilder
 	for _, user := range users {
-		i := slices.IndexFunc(t.active, func(r *row) bool { return sameUser(r.Username, user.Username) })
+		i := slices.IndexFunc(t.active, func(r *userRowBuilder) bool { return sameUser(r.Username, user.Username) })
 		if i < 0 {
-			t.rows = append(t.rows, &row{User: User{Name: t.name, Username: user.Username}, joinedIntegrationAt: t.judgedUntil})
-			active = append(active, t.rows[len(t.rows)-1])
+			t.userRows = append(t.userRows, &userRowBuilder{User: User{Name: t.name, Username: user.Username}, joinedIntegrationAt: t.judgedUntil})
+			active = append(active, t.userRows[len(t.userRows)-1])
 			continue
 		}
 		active = append(active, t.active[i])
@@ -121,9 +121,9 @@ func (t *timeline) setUsers(users []account.UserAuditFacts) {
 	t.active = active
 }
 
-// rowOf returns the latest row of a user. It returns nil if there is none.
-func (t *timeline) rowOf(username string) *row {
-	for _, r := range slices.Backward(t.rows) {
+// findLatestRow returns the latest row of a user. It returns nil if there is none.
+func (t *timeline) findLatestRow(username string) *userRowBuilder {
+	for _, r := range slices.Backward(t.userRows) {
 		if sameUser(r.Username, username) {
 			return r
 		}
@@ -145,8 +145,8 @@ func (t *timeline) apply(e Event) {
 
 	for i, r := range t.active {
 		// Applications can get a rotation's new password before a login has verified it. The row then already tracks that password, and the
-		// result "rotated" means that Oracle has accepted it. Clear Unverified before judgeAndClearPassword reads it.
-		ownRotation := verified && sameUser(r.Username, e.Account)
+		// result "rotated" means that Oracle has accepted it. Clear Unverified before judgeAndUntrackPassword reads it.
+		ownRotation := verified && sameUser(r.Username, e.Username)
 		if ownRotation && r.password.SetSource == account.DateFromEngine {
 			r.password.Unverified = false
 		}
@@ -157,16 +157,16 @@ func (t *timeline) apply(e Event) {
 		}
 		ended := e.changes(ownField) || ownRotation
 
-		// Record when a write replaced the same user's password. If that was soon after it was stored, trackedPassword.reason may excuse it
+		// Record when a write replaced the same user's password. If that was soon after it was stored, trackedPassword.complianceReason may excuse it
 		// as mistyped.
 		sameUsers := !e.changes("username", "standby_username")
 		if ended && e.Kind == account.AuditChange && sameUsers {
-			r.password.replaced = e.Time
+			r.password.replacedByOperatorAt = e.Time
 		}
 
 		// Earlier releases recorded one date for both passwords of a pair, so a change of either ends the tracking of both.
 		if ended || (anyChanged && r.password.FirstStoredAt.IsZero()) {
-			r.judgeAndClearPassword()
+			r.judgeAndUntrackPassword()
 		}
 	}
 
@@ -174,17 +174,17 @@ func (t *timeline) apply(e Event) {
 	// on another pod, so end the rows of the present users.
 	otherPod := t.serverURL != "" && e.changes("server_url") && !samePod(e.ServerURL, t.serverURL)
 	if otherPod && e.changes("password", "password_set_time") {
-		t.setUsers(nil)
+		t.updateActiveUsers(nil)
 	}
 
 	// A rotation event names the user being rotated, which may be the standby. It becomes the current user only if the rotation succeeded.
 	if e.Kind != account.AuditRotation || verified {
-		t.username = cmp.Or(e.Account, t.username)
+		t.username = cmp.Or(e.Username, t.username)
 	}
 	t.serverURL = cmp.Or(e.ServerURL, t.serverURL)
 }
 
-func (r *row) setInvalidated(invalidated bool) {
+func (r *userRowBuilder) setInvalidated(invalidated bool) {
 	r.Invalidated = invalidated
 	if invalidated {
 		r.lastPasswordSetAt = time.Time{}
@@ -193,7 +193,7 @@ func (r *row) setInvalidated(invalidated bool) {
 
 // updatePasswordFacts records the facts about the user's password for the next interval to be judged. allPasswordsStoredSince is the time
 // since which Vault has held every password of the integration. It stands in for FirstStoredAt, which earlier releases did not record.
-func (r *row) updatePasswordFacts(facts account.UserAuditFacts, allPasswordsStoredSince time.Time) {
+func (r *userRowBuilder) updatePasswordFacts(facts account.UserAuditFacts, allPasswordsStoredSince time.Time) {
 	switch {
 	case facts.SetTime.IsZero() && !r.lastPasswordSetAt.IsZero(): // an earlier release retired the password and forgot its date
 		facts.SetTime = r.lastPasswordSetAt
@@ -214,7 +214,7 @@ func (r *row) updatePasswordFacts(facts account.UserAuditFacts, allPasswordsStor
 	replaced := !before.FirstStoredAt.IsZero() && !before.FirstStoredAt.Equal(facts.FirstStoredAt)
 	fromEarlierRelease := before.FirstStoredAt.IsZero() && !before.SetTime.IsZero()
 	if replaced || before.Retired != facts.Retired || facts.SetTime.IsZero() {
-		r.judgeAndClearPassword()
+		r.judgeAndUntrackPassword()
 	} else if fromEarlierRelease {
 		// In earlier releases, a write could overwrite a password's date, so judge the age so far by the previous date.
 		r.judgeAge()
@@ -235,7 +235,7 @@ func (r *row) updatePasswordFacts(facts account.UserAuditFacts, allPasswordsStor
 
 // recordPolicyLimitsUntil records that Vault held the password until end, and that this age limit and schedule applied to it. The time end
 // must be in the period.
-func (r *row) recordPolicyLimitsUntil(end time.Time, maxAgeSeconds int64, schedule account.RotationSchedule) {
+func (r *userRowBuilder) recordPolicyLimitsUntil(end time.Time, maxAgeSeconds int64, schedule account.RotationSchedule) {
 	p := &r.password
 	p.storedUntil = end
 	p.hadRotationSchedule = p.hadRotationSchedule || schedule != account.RotationSchedule{}
@@ -244,25 +244,25 @@ func (r *row) recordPolicyLimitsUntil(end time.Time, maxAgeSeconds int64, schedu
 	}
 }
 
-// judgeAge updates OldestDays with the password's age, computed from the most recently recorded SetTime. It gives the row the reason
+// judgeAge updates OldestPasswordDays with the password's age, computed from the most recently recorded SetTime. It gives the row the reason
 // PasswordTooOld if that age exceeded a limit.
-func (r *row) judgeAge() {
+func (r *userRowBuilder) judgeAge() {
 	p := r.password
 	if p.storedUntil.IsZero() || p.SetTime.IsZero() || p.Retired {
 		return
 	}
-	r.OldestDays = max(r.OldestDays, int(p.storedUntil.Sub(p.SetTime)/account.Day))
+	r.OldestPasswordDays = max(r.OldestPasswordDays, int(p.storedUntil.Sub(p.SetTime)/account.Day))
 	// An estimated SetTime is enough for this verdict, because the password is at least that old.
 	if p.SetTime.Before(p.earliestCompliantSetTime) {
-		r.Reason = graver(r.Reason, PasswordTooOld)
+		r.ComplianceReason = graver(r.ComplianceReason, PasswordTooOld)
 	}
 }
 
-// judgeAndClearPassword judges the password, and stops tracking it.
-func (r *row) judgeAndClearPassword() {
+// judgeAndUntrackPassword judges the password, and stops tracking it.
+func (r *userRowBuilder) judgeAndUntrackPassword() {
 	r.judgeAge()
 	if !r.password.storedUntil.IsZero() {
-		r.Reason = graver(r.Reason, r.password.reason(r.verifiedPasswordSetAt))
+		r.ComplianceReason = graver(r.ComplianceReason, r.password.complianceReason(r.verifiedPasswordSetAt))
 	}
 	if p := r.password; !p.Unverified && !p.SetTime.IsZero() {
 		r.verifiedPasswordSetAt = p.SetTime
@@ -270,12 +270,12 @@ func (r *row) judgeAndClearPassword() {
 	r.password = trackedPassword{}
 }
 
-// reason returns the reason for the verdict on a password, except for PasswordTooOld, which judgeAge decides. verifiedPasswordSetAt is the
+// complianceReason returns the reason for the verdict on a password, except for PasswordTooOld, which judgeAge decides. verifiedPasswordSetAt is the
 // date of the user's last password that Oracle accepted, or zero.
-func (p trackedPassword) reason(verifiedPasswordSetAt time.Time) Reason {
+func (p trackedPassword) complianceReason(verifiedPasswordSetAt time.Time) ComplianceReason {
 	// A password that Oracle never accepted and that was soon replaced counts as mistyped. Oracle then still had the last password that it
 	// accepted, so the mistake is excused only if that password was not too old.
-	mistyped := p.Unverified && !p.replaced.IsZero() && p.replaced.Sub(p.FirstStoredAt) <= account.CorrectionWindow &&
+	mistyped := p.Unverified && !p.replacedByOperatorAt.IsZero() && p.replacedByOperatorAt.Sub(p.FirstStoredAt) <= account.CorrectionWindow &&
 		(verifiedPasswordSetAt.IsZero() || !verifiedPasswordSetAt.Before(p.earliestCompliantSetTime))
 	limited := !p.earliestCompliantSetTime.IsZero() || p.hadRotationSchedule
 	switch {

@@ -61,7 +61,7 @@ func newPasswordEventKinds(history []estate.Event, cutoff time.Time) []account.E
 // too high.
 func rotationsSince(s estate.Status, history []estate.Event, cutoff time.Time) int {
 	if s.LastRotation == nil || !s.LastRotation.After(cutoff) || passwordRefused(s) || isRotatedPasswordUnverified(s) ||
-		passwordPredatesCutoff(s, s.Username, cutoff) {
+		passwordStoredByCutoff(s, s.Username, cutoff) {
 		return 0
 	}
 
@@ -76,15 +76,15 @@ func rotationsSince(s estate.Status, history []estate.Event, cutoff time.Time) i
 	// The history does not show whether the standby still has the password from its rotation. If that password is refused or predates the
 	// cutoff, count only the current account's rotation.
 	if side, standby := rotatingAccount(s); side == account.SideStandby &&
-		(passwordRefused(standby) || passwordPredatesCutoff(s, standby.Username, cutoff)) {
+		(passwordRefused(standby) || passwordStoredByCutoff(s, standby.Username, cutoff)) {
 		return min(count, 1)
 	}
 	return count
 }
 
-// passwordPredatesCutoff reports whether Vault first held the stored password of a user at or before the cutoff, even if it was stored again
+// passwordStoredByCutoff reports whether Vault first held the stored password of a user at or before the cutoff, even if it was stored again
 // since. It returns false for an older engine, which does not report that time; callers then rely on the history alone.
-func passwordPredatesCutoff(s estate.Status, username string, cutoff time.Time) bool {
+func passwordStoredByCutoff(s estate.Status, username string, cutoff time.Time) bool {
 	return slices.ContainsFunc(s.Users, func(user account.UserAuditFacts) bool {
 		return user.Username == username && !user.FirstStoredAt.IsZero() && !user.FirstStoredAt.After(cutoff)
 	})

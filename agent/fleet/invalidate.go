@@ -21,10 +21,10 @@ type userInvalidationResult struct {
 	IsClientSecret bool `json:"is_client_secret"`
 }
 
-// RunThenInvalidate runs action for each selected integration, and then invalidates the passwords that Vault does not hold, even if the
+// RunThenInvalidatePasswords runs action for each selected integration, and then invalidates the passwords that Vault does not hold, even if the
 // action failed. The invalidations start after all rotations, because a rotation may replace the password of another integration's former
 // user.
-func (r Rotator) RunThenInvalidate(
+func (r Rotator) RunThenInvalidatePasswords(
 	ctx context.Context, selected []estate.Status, action Action, run func(context.Context, []Task) []Result,
 ) []Result {
 	results := run(ctx, Tasks(selected, action))
@@ -35,7 +35,7 @@ func (r Rotator) RunThenInvalidate(
 		return results
 	}
 
-	toInvalidate := slices.DeleteFunc(slices.Clone(selected), func(s estate.Status) bool { return !hasPasswordOutsideVault(s) })
+	toInvalidate := slices.DeleteFunc(slices.Clone(selected), func(s estate.Status) bool { return !hasPasswordToInvalidate(s) })
 	if len(toInvalidate) == 0 {
 		return results
 	}
@@ -52,17 +52,17 @@ func (r Rotator) RunThenInvalidate(
 // markInvalidationNotStarted updates an integration's result after the command was interrupted before the invalidations. A success becomes
 // Unfinished if an invalidation was needed, and a warning names the users whose old passwords may still log in.
 func markInvalidationNotStarted(result Result, s estate.Status) Result {
-	if result.Outcome.Succeeded() && hasPasswordOutsideVault(s) {
+	if result.Outcome.Succeeded() && hasPasswordToInvalidate(s) {
 		result = result.and(Resultf(Unfinished, "no invalidation was started: run the command again"))
 	}
-	if len(result.Warnings) == 0 || hasPasswordOutsideVault(s) {
+	if len(result.Warnings) == 0 || hasPasswordToInvalidate(s) {
 		result = result.warnOfOldPasswords(presentAndFormerUsernames(s))
 	}
 	return result
 }
 
-// hasPasswordOutsideVault reports whether an integration has a user whose password Vault does not hold.
-func hasPasswordOutsideVault(s estate.Status) bool {
+// hasPasswordToInvalidate reports whether an integration has a user whose password Vault does not hold.
+func hasPasswordToInvalidate(s estate.Status) bool {
 	return s.Access == account.AccessToken || len(s.FormerUsernames) > 0
 }
 
@@ -78,14 +78,14 @@ func (r Rotator) invalidate(ctx context.Context, s estate.Status, dryRun bool) R
 		return Failure(fmt.Errorf("the passwords that Vault does not hold may still log in: %w", err)).warnOfOldPasswords(presentAndFormerUsernames(s))
 	}
 
-	if r.AfterRefresh {
+	if r.FollowsPodRefresh {
 		response.Users = slices.DeleteFunc(response.Users, func(user userInvalidationResult) bool { return user.IsClientSecret })
 	}
 
 	result := combineInvalidationResults(response.Users).throttledIf(response.Throttled)
 	if result.Outcome == Failed {
 		if advice, command := r.directoryAdvice(ctx, s); advice != "" {
-			return result.withWarnings(advice).WithRepairCommand(command)
+			return result.withWarnings(advice).WithDefaultRepairCommand(command)
 		}
 	}
 	return result

@@ -12,38 +12,38 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// Move is a change of a pod's URL or CA certificate that an administrator has approved by writing moves/NAME.
-type Move struct {
-	Mount string `json:"-"`
-	Name  string `json:"-"`
-	ID    string `json:"id"` // the version of moves/NAME; Run fails if that entry has changed since ReadMove
-	From  string `json:"server_url"`
-	To    string `json:"new_server_url"`
+// PodMove is a change of a pod's URL or CA certificate that an administrator has approved by writing moves/NAME.
+type PodMove struct {
+	Mount        string `json:"-"`
+	ApprovalName string `json:"-"`
+	ID           string `json:"id"` // the version of moves/NAME; Run fails if that entry has changed since ReadMove
+	From         string `json:"server_url"`
+	To           string `json:"new_server_url"`
 
-	CACert               *string `json:"new_ca_cert"`    // nil if each entry keeps its CA certificate
-	TargetRecentlyEdited bool    `json:"target_changed"` // moves/NAME approved another address or CA in the last seven days
-	CARecentlyEdited     bool    `json:"ca_changed"`     // moves/NAME approved the same address without this CACert in the last seven days
+	CACert                    *string `json:"new_ca_cert"`    // nil if each entry keeps its CA certificate
+	ApprovalRecentlyChanged   bool    `json:"target_changed"` // moves/NAME approved another address or CA in the last seven days
+	ApprovedCARecentlyChanged bool    `json:"ca_changed"`     // moves/NAME approved the same address without this CACert in the last seven days
 }
 
-// ReadMove reads the Move stored at moves/NAME.
-func ReadMove(ctx context.Context, e *engine.Client, mount, name string) (Move, error) {
-	move := Move{Mount: mount, Name: name}
+// ReadMove reads the PodMove stored at moves/NAME.
+func ReadMove(ctx context.Context, e *engine.Client, mount, name string) (PodMove, error) {
+	move := PodMove{Mount: mount, ApprovalName: name}
 	err := e.Read(ctx, mount, "moves/"+name, nil, &move)
 	return move, err
 }
 
 // TargetText describes where the move sends passwords: the address, and the CA if that changes.
-func (m Move) TargetText() string {
+func (m PodMove) TargetText() string {
 	switch {
 	case m.CACert == nil:
 		return m.To
 	case *m.CACert == "":
 		return m.To + " with only the system's CAs"
 	}
-	return m.To + " with the CA " + strings.Join(m.fingerprints(), ",")
+	return m.To + " with the CA " + strings.Join(m.caFingerprints(), ",")
 }
 
-func (m Move) fingerprints() []string {
+func (m PodMove) caFingerprints() []string {
 	if m.CACert == nil {
 		return nil
 	}
@@ -53,25 +53,25 @@ func (m Move) fingerprints() []string {
 // CheckTarget returns an error unless the move leads to the address and CA that the operator named in to and fingerprints. Both are optional,
 // unless moves/NAME recently approved another target, which the operator may still expect. Errors never quote the arguments, because they
 // could be secrets typed by mistake.
-func (m Move) CheckTarget(to string, fingerprints []string) error {
+func (m PodMove) CheckTarget(to string, fingerprints []string) error {
 	var problem string
 	switch {
 	case to != "" && estate.PodOf(to) != estate.PodOf(m.To):
 		problem = "--to names another address: ask the administrator why"
-	case len(fingerprints) > 0 && !slices.Equal(plainFingerprints(fingerprints), plainFingerprints(m.fingerprints())):
+	case len(fingerprints) > 0 && !slices.Equal(normalizeCAFingerprints(fingerprints), normalizeCAFingerprints(m.caFingerprints())):
 		problem = "--ca-fingerprint names another CA: ask the administrator why"
-	case m.CARecentlyEdited && (to == "" || len(fingerprints) == 0):
+	case m.ApprovedCARecentlyChanged && (to == "" || len(fingerprints) == 0):
 		problem = "its CA has changed in the last seven days: if this is the one that you expect, name it with --to and --ca-fingerprint"
-	case m.TargetRecentlyEdited && to == "":
+	case m.ApprovalRecentlyChanged && to == "":
 		problem = "its target has changed in the last seven days: if this is the one that you expect, name the address with --to"
 	default:
 		return nil
 	}
 
-	return errors.New("nothing was moved: moves/" + m.Name + " leads to " + m.TargetText() + ", but " + problem)
+	return errors.New("nothing was moved: moves/" + m.ApprovalName + " leads to " + m.TargetText() + ", but " + problem)
 }
 
-func plainFingerprints(fingerprints []string) []string {
+func normalizeCAFingerprints(fingerprints []string) []string {
 	plain := make([]string, len(fingerprints))
 	for i, fingerprint := range fingerprints {
 		plain[i] = strings.ToUpper(strings.ReplaceAll(strings.TrimSpace(fingerprint), ":", ""))
@@ -81,15 +81,15 @@ func plainFingerprints(fingerprints []string) []string {
 }
 
 // RemainingEntryCount returns the number of integrations and directories that still use the pod's old URL.
-func (m Move) RemainingEntryCount(mount estate.Mount) int {
+func (m PodMove) RemainingEntryCount(mount estate.Mount) int {
 	return len(slices.DeleteFunc(slices.Clone(mount.Statuses), func(s estate.Status) bool { return s.ServerURL != m.From })) +
 		len(slices.DeleteFunc(slices.Clone(mount.Directories), func(d estate.Directory) bool { return d.URL != m.From }))
 }
 
 // Run switches the pod's integrations and directories to the new URL or CA, and calls progress for each. It does not use a Runner,
 // because the engine orders and paces the work itself.
-func (m Move) Run(ctx context.Context, e *engine.Client, dryRun bool, progress func(name string)) Report {
-	report := Report{Notes: []string{fmt.Sprintf("moves/%s leads from %s to %s.", m.Name, m.From, m.TargetText())}}
+func (m PodMove) Run(ctx context.Context, e *engine.Client, dryRun bool, progress func(name string)) Report {
+	report := Report{Notes: []string{fmt.Sprintf("moves/%s leads from %s to %s.", m.ApprovalName, m.From, m.TargetText())}}
 	add := func(name string, result Result) {
 		result.Mount = m.Mount
 		result.Name = name
@@ -104,11 +104,11 @@ func (m Move) Run(ctx context.Context, e *engine.Client, dryRun bool, progress f
 			Results []movedEntry `json:"results"`
 			Next    string       `json:"next"`
 		}
-		warnings, err := e.Write(ctx, m.Mount, "move/"+m.Name, fields, &page)
+		warnings, err := e.Write(ctx, m.Mount, "move/"+m.ApprovalName, fields, &page)
 		if err != nil {
 			err = fmt.Errorf("the move is not complete, and more entries may have moved than are listed, "+
 				"so run the command again: %w", err)
-			add("moves/"+m.Name, Failure(err))
+			add("moves/"+m.ApprovalName, Failure(err))
 			return report
 		}
 
@@ -127,7 +127,7 @@ func (m Move) Run(ctx context.Context, e *engine.Client, dryRun bool, progress f
 	}
 
 	if len(report.Results) == 0 {
-		add("moves/"+m.Name, Resultf(Unchanged, "nothing is left to move from %s", m.From))
+		add("moves/"+m.ApprovalName, Resultf(Unchanged, "nothing is left to move from %s", m.From))
 	}
 	return report
 }

@@ -16,7 +16,7 @@ func TestMoveChecksTheNamedTarget(t *testing.T) {
 	raw := server.Certificate().Raw
 	sum := sha256.Sum256(raw)
 
-	move := Move{To: "https://new.example", CACert: new(string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: raw})))}
+	move := PodMove{To: "https://new.example", CACert: new(string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: raw})))}
 	_, shown, _ := strings.Cut(move.TargetText(), "CA ")
 	for _, test := range []struct {
 		targetChanged, caChanged bool
@@ -33,7 +33,7 @@ func TestMoveChecksTheNamedTarget(t *testing.T) {
 		{true, true, "new.example", shown, true},
 		{true, true, "new.example", hex.EncodeToString(sum[:]), true},
 	} {
-		move.TargetRecentlyEdited, move.CARecentlyEdited = test.targetChanged, test.caChanged
+		move.ApprovalRecentlyChanged, move.ApprovedCARecentlyChanged = test.targetChanged, test.caChanged
 		if err := move.CheckTarget(test.to, strings.Fields(test.fingerprint)); (err == nil) != test.ok {
 			t.Errorf("%+v: %v", test, err)
 		}

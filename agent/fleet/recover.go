@@ -24,9 +24,9 @@ func CheckOnePod(selected []estate.Status) error {
 	return nil
 }
 
-// CheckSigners returns a task for each signer of the selected integrations. The task checks the signer, and succeeds if the identity domain
+// SignerCheckTasks returns a task for each signer of the selected integrations. The task checks the signer, and succeeds if the identity domain
 // has accepted its key after the cutoff.
-func (r Rotator) CheckSigners(selected []estate.Status) []Task {
+func (r Rotator) SignerCheckTasks(selected []estate.Status) []Task {
 	var tasks []Task
 	for _, s := range selected {
 		path := "signers/" + s.SignerName()
@@ -51,15 +51,15 @@ func (r Rotator) checkSigner(ctx context.Context, mount, path string, dryRun boo
 	if err != nil {
 		return Failure(err)
 	}
-	return signerResult(signer, r.Cutoff).withWarnings(warnings...)
+	return signerCheckResult(signer, r.Cutoff).withWarnings(warnings...)
 }
 
-// signerResult returns the result for a signer that has just been checked. It requires a success after the cutoff as well as the state ok,
+// signerCheckResult returns the result for a signer that has just been checked. It requires a success after the cutoff as well as the state ok,
 // because a check that could send no request leaves the state unchanged.
-func signerResult(signer estate.Signer, cutoff time.Time) Result {
+func signerCheckResult(signer estate.Signer, cutoff time.Time) Result {
 	switch {
 	case signer.State != account.SignerOK:
-		return Resultf(Failed, "%s", signer.Message).WithRepairCommand(signer.Action)
+		return Resultf(Failed, "%s", signer.Message).WithDefaultRepairCommand(signer.RepairCommand)
 	case signer.LastSuccess == nil || !signer.LastSuccess.After(cutoff):
 		return Resultf(Unfinished, "it is not known whether the identity domain trusts its key: run the command again")
 	}
@@ -78,7 +78,7 @@ func (r Rotator) RecoverAfterPodRefresh(ctx context.Context, s estate.Status, dr
 	// Rotate only through a directory. A self-managed rotation needs the current password, which the pod refresh may have changed.
 	settings.SelfManaged = false
 	if advice, command := r.directoryAdvice(ctx, s); advice != "" && settings.HasPassword {
-		return Resultf(Skipped, "its directory cannot log in").withWarnings(advice).WithRepairCommand(command).warnOfOldPasswords(settings.usernames())
+		return Resultf(Skipped, "its directory cannot log in").withWarnings(advice).WithDefaultRepairCommand(command).warnOfOldPasswords(settings.usernames())
 	}
 
 	result := r.replacePasswords(ctx, s, settings, dryRun)
@@ -103,7 +103,7 @@ func (r Rotator) RecoverAfterPodRefresh(ctx context.Context, s estate.Status, dr
 	if dryRun || !result.Outcome.Succeeded() {
 		return result
 	}
-	return result.and(r.verifyAccess(ctx, s))
+	return result.and(r.verifyModuleAccess(ctx, s))
 }
 
 // forceCheck checks an integration in Oracle, and returns its new status. It sets force, because the engine would otherwise delay the check
@@ -115,28 +115,28 @@ func (r Rotator) forceCheck(ctx context.Context, s estate.Status) (estate.Status
 		return s, Failure(err)
 	case checked.CheckInconclusive:
 		return checked, Resultf(Unfinished, "the check had no result, so run the command again later: %s", checked.Message).
-			WithRepairCommand(checked.Action).withWarnings(warnings...).throttledIf(checked.Reason == account.ReasonThrottled)
+			WithDefaultRepairCommand(checked.RepairCommand).withWarnings(warnings...).throttledIf(checked.Reason == account.ReasonThrottled)
 	}
 	return checked, Result{Outcome: Unchanged}
 }
 
-// verifyAccess fails if a user lacks access despite its new password. Refreshing a pod from another pod also overwrites roles.
-func (r Rotator) verifyAccess(ctx context.Context, selected estate.Status) Result {
+// verifyModuleAccess fails if a user lacks access despite its new password. Refreshing a pod from another pod also overwrites roles.
+func (r Rotator) verifyModuleAccess(ctx context.Context, selected estate.Status) Result {
 	s, err := r.Engine.Status(ctx, selected.Mount, selected.Name)
 	switch side, standby := rotatingAccount(s); {
 	case err != nil:
 		return Failure(err)
-	case lacksModule(s) || (s.Critical() && !s.Disabled):
-		return Resultf(Failed, "%s", s.Message).WithRepairCommand(s.Action)
-	case side == account.SideStandby && lacksModule(standby):
-		return Resultf(Failed, "the standby %s lacks access: %s", standby.Username, standby.Message).WithRepairCommand(standby.Action)
+	case hasInaccessibleModule(s) || (s.Critical() && !s.Disabled):
+		return Resultf(Failed, "%s", s.Message).WithDefaultRepairCommand(s.RepairCommand)
+	case side == account.SideStandby && hasInaccessibleModule(standby):
+		return Resultf(Failed, "the standby %s lacks access: %s", standby.Username, standby.Message).WithDefaultRepairCommand(standby.RepairCommand)
 	}
 	return Result{Outcome: Unchanged}
 }
 
-// lacksModule reports whether Oracle denies access to a module. It reads the module results directly, because the state of a paused
+// hasInaccessibleModule reports whether Oracle denies access to a module. It reads the module results directly, because the state of a paused
 // integration does not show a denied module.
-func lacksModule(s estate.Status) bool {
+func hasInaccessibleModule(s estate.Status) bool {
 	for _, module := range s.Modules {
 		if !module.Accessible() {
 			return true
@@ -153,7 +153,7 @@ func (r Rotator) directoryAdvice(ctx context.Context, s estate.Status) (advice, 
 		return "", ""
 	}
 	if d.Type != fusionDirectory {
-		return path + ": " + d.Message, d.Action
+		return path + ": " + d.Message, d.RepairCommand
 	}
 	return "set a new password for the directory's user in Fusion, and run this command again after an administrator has stored it",
 		shell.WithSecret("New password", shell.Mount(s.Mount).Write(path+"/reconcile", "action=adopt", "password=-"))
@@ -163,7 +163,7 @@ func (r Rotator) directoryAdvice(ctx context.Context, s estate.Status) (advice, 
 // Both are likely after the pod was overwritten with a copy of another pod.
 func (r Rotator) explainFailure(ctx context.Context, s estate.Status, result Result) Result {
 	if advice, command := r.directoryAdvice(ctx, s); advice != "" {
-		return Resultf(Skipped, "its directory cannot log in").withWarnings(advice).WithRepairCommand(command)
+		return Resultf(Skipped, "its directory cannot log in").withWarnings(advice).WithDefaultRepairCommand(command)
 	}
 	now, err := r.Engine.Status(ctx, s.Mount, s.Name)
 	if err != nil || now.RotationFailure() != account.NoSuchUser {
@@ -200,7 +200,7 @@ func (r Rotator) verifyToken(ctx context.Context, s estate.Status, dryRun bool) 
 		}
 		return Resultf(Failed, "no token was verified: %s", why).
 			withWarnings(result.Warnings...).
-			WithRepairCommand(checked.Token.Action).
+			WithDefaultRepairCommand(checked.Token.RepairCommand).
 			throttledIf(checked.Token.Reason == account.ReasonThrottled)
 	case !result.Outcome.Succeeded():
 		return result
@@ -210,7 +210,7 @@ func (r Rotator) verifyToken(ctx context.Context, s estate.Status, dryRun bool) 
 
 // tokenVerified reports whether the token has worked since the cutoff and its severity is not critical. It ignores the severity if the
 // integration is disabled, and returns true for a nil token.
-func (r Rotator) tokenVerified(token *estate.Token, disabled bool) bool {
+func (r Rotator) tokenVerified(token *estate.TokenAccessStatus, disabled bool) bool {
 	if token == nil {
 		return true
 	}

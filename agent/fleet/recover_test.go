@@ -13,7 +13,7 @@ func TestSignerNeedsTokenSinceCutoff(t *testing.T) {
 	cutoff := time.Now()
 	for offset, want := range map[time.Duration]Outcome{-time.Hour: Unfinished, time.Second: Unchanged} {
 		signer := estate.Signer{State: account.SignerOK, LastSuccess: new(cutoff.Add(offset))}
-		if got := signerResult(signer, cutoff).Outcome; got != want {
+		if got := signerCheckResult(signer, cutoff).Outcome; got != want {
 			t.Errorf("last token at cutoff + %s: outcome = %s, want %s", offset, got, want)
 		}
 	}

@@ -46,11 +46,11 @@ func Release(e *engine.Client, countReset bool) Action {
 			return Resultf(Failed, "still held, and not verified").withWarnings(warnings...)
 		}
 		if len(sidesToRelease(s)) > 0 {
-			return Resultf(Failed, "still held: %s", s.Message).WithRepairCommand(s.Action).withWarnings(warnings...).
+			return Resultf(Failed, "still held: %s", s.Message).WithDefaultRepairCommand(s.RepairCommand).withWarnings(warnings...).
 				throttledIf(s.Reason == account.ReasonThrottled)
 		}
 		if why, command := unverifiedReleaseAdvice(selected, s, countReset); why != "" {
-			return Resultf(Unfinished, "the hold is lifted, but Oracle has accepted no login: %s", why).WithRepairCommand(command).withWarnings(warnings...)
+			return Resultf(Unfinished, "the hold is lifted, but Oracle has accepted no login: %s", why).WithDefaultRepairCommand(command).withWarnings(warnings...)
 		}
 		return Resultf(Done, "released; the state is %s", s.State).withWarnings(warnings...)
 	}
@@ -86,7 +86,7 @@ func releaseFields(side account.Side, countReset bool) engine.Fields {
 func unverifiedReleaseAdvice(before, after estate.Status, countReset bool) (message, command string) {
 	if before.Token != nil && before.Token.Reason == account.ReasonTokenRefused && after.Token != nil &&
 		after.Token.Severity != account.SeverityOK && !isLater(after.Token.LastSuccess, before.Token.LastSuccess) {
-		return after.Token.Message, after.Token.Action
+		return after.Token.Message, after.Token.RepairCommand
 	}
 
 	for _, side := range sidesToRelease(before) {
@@ -95,7 +95,7 @@ func unverifiedReleaseAdvice(before, after estate.Status, countReset bool) (mess
 		// With countReset, RefusedLogins is zero whatever Oracle answered, so look for an inconclusive check too.
 		if was.Held && !before.RotationInProgress() && (is.RefusedLogins > 0 || (countReset && after.CheckInconclusive)) &&
 			!isLater(is.LastSuccess, was.LastSuccess) {
-			return is.Message, is.Action
+			return is.Message, is.RepairCommand
 		}
 	}
 	return "", ""
@@ -137,14 +137,14 @@ func ReleaseDirectories(e *engine.Client, all estate.Snapshot, selected []estate
 			switch {
 			case d.Type != fusionDirectory:
 				return Resultf(Skipped, "is held, and only an administrator can release it").
-					WithRepairCommand(shell.Mount(d.Mount).Write(path+"/reconcile", "action=release"))
+					WithDefaultRepairCommand(shell.Mount(d.Mount).Write(path+"/reconcile", "action=release"))
 			case !wholePod:
 				return Resultf(Skipped, "is held, and can be released only together with its whole pod").
-					WithRepairCommand(estate.AgentCommandLine("release", d.Mount, "--pod", d.URL))
+					WithDefaultRepairCommand(estate.AgentCommandLine("release", d.Mount, "--pod", d.URL))
 			case dryRun:
 				return Resultf(Planned, "would test its password with one login")
 			}
-			return releaseDirectory(ctx, e, d, countReset)
+			return releasePodOfDirectory(ctx, e, d, countReset)
 		}
 		tasks = append(tasks, Task{Mount: d.Mount, Name: path, Pod: d.URL, Run: release})
 	}
@@ -161,8 +161,8 @@ func countOnPod(statuses []estate.Status, d estate.Directory) (count int) {
 	return count
 }
 
-// releaseDirectory releases the directory's pod, and reads the directory again to see whether its hold has ended.
-func releaseDirectory(ctx context.Context, e *engine.Client, d estate.Directory, countReset bool) Result {
+// releasePodOfDirectory releases the directory's pod, and reads the directory again to see whether its hold has ended.
+func releasePodOfDirectory(ctx context.Context, e *engine.Client, d estate.Directory, countReset bool) Result {
 	warnings, err := e.Write(ctx, d.Mount, "release", engine.Fields{"server_url": d.URL, "count_reset": countReset}, nil)
 	if err != nil {
 		return Failure(err)
@@ -172,7 +172,7 @@ func releaseDirectory(ctx context.Context, e *engine.Client, d estate.Directory,
 	}
 
 	if d.State == account.DirectoryHeld {
-		return Resultf(Failed, "still held: %s", d.Message).WithRepairCommand(d.Action).withWarnings(warnings...)
+		return Resultf(Failed, "still held: %s", d.Message).WithDefaultRepairCommand(d.RepairCommand).withWarnings(warnings...)
 	}
 	return Resultf(Done, "released; the state is %s", d.State)
 }

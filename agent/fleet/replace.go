@@ -14,9 +14,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
-// ReplaceLeakedSecrets returns the action that replaces an integration's secrets after a leak: the password for logging in to its proxy, and
+// ReplaceLeakedSecretsAction returns the action that replaces an integration's secrets after a leak: the password for logging in to its proxy, and
 // the Oracle password of each account. The action warns about credentials that it cannot revoke.
-func (r Rotator) ReplaceLeakedSecrets(ctx context.Context, mounts []string) Action {
+func (r Rotator) ReplaceLeakedSecretsAction(ctx context.Context, mounts []string) Action {
 	// Keep a proxy password that was set after the cutoff, because it is newer than the leak. Otherwise a second run would force the proxy's
 	// clients to change it again.
 	proxyAlreadyReplaced := map[string]map[string]bool{} // by mount, and then by integration

@@ -59,8 +59,8 @@ func Resultf(outcome Outcome, format string, args ...any) Result {
 	return Result{Outcome: outcome, Message: fmt.Sprintf(format, args...)}
 }
 
-// WithRepairCommand returns r with the command that repairs its problem, unless r has one already.
-func (r Result) WithRepairCommand(command string) Result {
+// WithDefaultRepairCommand returns r with the command that repairs its problem, unless r has one already.
+func (r Result) WithDefaultRepairCommand(command string) Result {
 	r.RepairCommand = cmp.Or(r.RepairCommand, command)
 	return r
 }
@@ -86,7 +86,7 @@ func (r Result) and(next Result) Result {
 	if next.Message != "" {
 		r.Message = strings.TrimPrefix(strings.TrimSuffix(r.Message, ".")+"; "+next.Message, "; ")
 	}
-	return r.withWarnings(next.Warnings...).WithRepairCommand(next.RepairCommand)
+	return r.withWarnings(next.Warnings...).WithDefaultRepairCommand(next.RepairCommand)
 }
 
 // Failure returns the result for an error. If Vault was unavailable, the outcome is Unfinished rather than Failed, because the

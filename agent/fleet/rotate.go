@@ -25,9 +25,9 @@ const (
 type Rotator struct {
 	Engine *engine.Client
 	Cutoff time.Time
-	// AfterRefresh means that the command follows a pod refresh, which overwrites a pod with a copy of another. A refresh leaks no client
+	// FollowsPodRefresh means that the command follows a pod refresh, which overwrites a pod with a copy of another. A refresh leaks no client
 	// secret, so none needs to be replaced.
-	AfterRefresh bool
+	FollowsPodRefresh bool
 }
 
 // Rotate is the action that rotates an integration once. For a pair of accounts, the previous password stays valid.
@@ -47,7 +47,7 @@ func (r Rotator) Rotate(ctx context.Context, s estate.Status, dryRun bool) Resul
 
 	result := r.ensureRotations(ctx, s, 1, dryRun)
 	if result.Outcome == Unchanged && s.Critical() {
-		return result.withWarnings(fmt.Sprintf("its state is %s, although it needs no rotation: %s", s.State, s.Message)).WithRepairCommand(s.Action)
+		return result.withWarnings(fmt.Sprintf("its state is %s, although it needs no rotation: %s", s.State, s.Message)).WithDefaultRepairCommand(s.RepairCommand)
 	}
 	return result
 }
@@ -70,13 +70,13 @@ func (r Rotator) replacePasswords(ctx context.Context, s estate.Status, settings
 		return Failure(err)
 	}
 
-	stored := len(newPasswordEventKinds(history, r.Cutoff)) > 0 && !passwordPredatesCutoff(s, s.Username, r.Cutoff)
+	stored := len(newPasswordEventKinds(history, r.Cutoff)) > 0 && !passwordStoredByCutoff(s, s.Username, r.Cutoff)
 	if stored && s.RefusedLogins == 0 && s.LastSuccess != nil && s.LastSuccess.After(r.Cutoff) {
 		return Resultf(Unchanged, "another password was stored after %s", stamp(r.Cutoff))
 	}
 
 	byHand := wording.ReminderFacts{Mount: shell.Mount(s.Mount), Name: s.Name, Username: settings.Username}.Advice()
-	return Resultf(Skipped, "has no directory. %s", byHand.Message).WithRepairCommand(byHand.Action)
+	return Resultf(Skipped, "has no directory. %s", byHand.Message).WithDefaultRepairCommand(byHand.RepairCommand)
 }
 
 // ensureRotations rotates until the integration has had the wanted number of rotations since the cutoff.
@@ -89,7 +89,7 @@ func (r Rotator) ensureRotations(ctx context.Context, selected estate.Status, wa
 	result := Resultf(Unchanged, "was already rotated after %s", stamp(r.Cutoff))
 	switch {
 	case s.RotationPhase == account.PhaseUnresolved:
-		return Resultf(Skipped, "%s", s.Message).WithRepairCommand(s.Action)
+		return Resultf(Skipped, "%s", s.Message).WithDefaultRepairCommand(s.RepairCommand)
 	case s.RotationInProgress() && dryRun:
 		return Resultf(Planned, "would finish the open rotation, and rotate again if necessary")
 	case s.RotationInProgress():
@@ -154,16 +154,16 @@ func (r Rotator) requestAndAwaitRotation(ctx context.Context, before estate.Stat
 	case s.RotationInProgress():
 		_, rotating := rotatingAccount(s)
 		return s, Resultf(Unfinished, "the rotation is still open, so run the command again later: %s", rotating.Message).
-			WithRepairCommand(rotating.Action).throttledIf(rotating.Reason == account.ReasonThrottled)
+			WithDefaultRepairCommand(rotating.RepairCommand).throttledIf(rotating.Reason == account.ReasonThrottled)
 	case s.RotationPhase == account.PhaseUnresolved:
-		return s, Resultf(Failed, "%s", s.Message).WithRepairCommand(s.Action)
+		return s, Resultf(Failed, "%s", s.Message).WithDefaultRepairCommand(s.RepairCommand)
 	case s.RotationError != "":
 		return s, Resultf(Failed, "not rotated: %s", s.RotationError)
 	case s.CredentialVersion == before.CredentialVersion && s.Reason == account.ReasonStandbyTrouble:
-		return s, Resultf(Failed, "not rotated: %s", s.Message).WithRepairCommand(s.Action).withWarnings(warnings...)
+		return s, Resultf(Failed, "not rotated: %s", s.Message).WithDefaultRepairCommand(s.RepairCommand).withWarnings(warnings...)
 	case s.CredentialVersion == before.CredentialVersion && !resumed:
 		return s, Resultf(Unfinished, "the rotation has not started yet: run the command again").withWarnings(warnings...)
-	case !resumed && oneshot.OutcomeOf(before, s, waited) != oneshot.Rotated:
+	case !resumed && oneshot.RotationOutcomeOf(before, s, waited) != oneshot.Rotated:
 		return s, Resultf(Unfinished, "not rotated, because somebody stored another password in the meantime: to replace it, run the command again")
 	case waited: // the warnings describe the rotation while it was unfinished, and are out of date
 		warnings = nil

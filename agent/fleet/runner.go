@@ -26,23 +26,23 @@ type Task struct {
 	Run func(ctx context.Context, dryRun bool) Result
 }
 
-// Limits are the numbers of tasks that may run at once.
-type Limits struct {
-	Total  int `json:"max_concurrent_checks"`
-	PerPod int `json:"max_concurrent_checks_per_host"`
+// ConcurrencyLimits are the numbers of tasks that may run at once.
+type ConcurrencyLimits struct {
+	MaxConcurrentTasks       int `json:"max_concurrent_checks"`
+	MaxConcurrentTasksPerPod int `json:"max_concurrent_checks_per_host"`
 }
 
 // ReadLimits returns the lowest concurrency limits that any of the mounts has configured, capped at 8 tasks in total and 4 per pod.
 // It ignores a mount whose configuration the caller may not read. If the read fails for another reason, it assumes the lowest limits.
-func ReadLimits(ctx context.Context, e *engine.Client, mounts []string) Limits {
-	limits := Limits{Total: 8, PerPod: 4}
+func ReadLimits(ctx context.Context, e *engine.Client, mounts []string) ConcurrencyLimits {
+	limits := ConcurrencyLimits{MaxConcurrentTasks: 8, MaxConcurrentTasksPerPod: 4}
 	for _, mount := range mounts {
 		configured := limits
 		switch err := e.Read(ctx, mount, "config", nil, &configured); {
 		case err == nil:
-			limits = Limits{min(limits.Total, configured.Total), min(limits.PerPod, configured.PerPod)}
+			limits = ConcurrencyLimits{min(limits.MaxConcurrentTasks, configured.MaxConcurrentTasks), min(limits.MaxConcurrentTasksPerPod, configured.MaxConcurrentTasksPerPod)}
 		case !engine.IsKind(err, engine.Denied, engine.NotFound):
-			return Limits{Total: 1, PerPod: 1}
+			return ConcurrencyLimits{MaxConcurrentTasks: 1, MaxConcurrentTasksPerPod: 1}
 		}
 	}
 
@@ -51,7 +51,7 @@ func ReadLimits(ctx context.Context, e *engine.Client, mounts []string) Limits {
 
 // Runner runs tasks. The zero value runs one task at a time.
 type Runner struct {
-	Limits   Limits
+	Limits   ConcurrencyLimits
 	DryRun   bool
 	Progress func(name string) // if not nil, called after each task, possibly concurrently
 }
@@ -64,9 +64,9 @@ func (r Runner) Run(ctx context.Context, tasks []Task) []Result {
 		byPod[estate.PodOf(task.Pod)] = append(byPod[estate.PodOf(task.Pod)], i)
 	}
 
-	// Each pod has Limits.PerPod workers. They all share the semaphore slots, which enforces Limits.Total.
+	// Each pod has Limits.MaxConcurrentTasksPerPod workers. They all share the semaphore slots, which enforces Limits.MaxConcurrentTasks.
 	results := make([]Result, len(tasks))
-	slots := make(chan struct{}, max(r.Limits.Total, 1))
+	slots := make(chan struct{}, max(r.Limits.MaxConcurrentTasks, 1))
 	var workers sync.WaitGroup
 	for _, indexes := range byPod {
 		// The oldest rotation comes first, so that a rerun begins with the work that remains.
@@ -77,7 +77,7 @@ func (r Runner) Run(ctx context.Context, tasks []Task) []Result {
 		}
 		close(queue)
 
-		for range max(r.Limits.PerPod, 1) {
+		for range max(r.Limits.MaxConcurrentTasksPerPod, 1) {
 			workers.Go(func() {
 				for i := range queue {
 					results[i] = r.runWithBackoff(ctx, tasks[i], slots)

@@ -32,7 +32,7 @@ func TestRunnerObeysConcurrencyLimits(t *testing.T) {
 	for pods, want := range map[string]time.Duration{"a": 2, "a https://A:443": 4, "a b": 2, "a b c d": 4} {
 		synctest.Test(t, func(t *testing.T) {
 			start := time.Now()
-			Runner{Limits: Limits{Total: 4, PerPod: 2}}.Run(t.Context(), oneSecondTasks(4, strings.Fields(pods)...))
+			Runner{Limits: ConcurrencyLimits{MaxConcurrentTasks: 4, MaxConcurrentTasksPerPod: 2}}.Run(t.Context(), oneSecondTasks(4, strings.Fields(pods)...))
 			if got := time.Since(start); got != want*time.Second {
 				t.Errorf("pods %s took %s, want %d seconds", pods, got, want)
 			}

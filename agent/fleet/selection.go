@@ -70,13 +70,13 @@ func (s Selection) Select(statuses []estate.Status) ([]estate.Status, error) {
 	flags := s.flags()
 	var criteria []estate.Criterion
 	for _, f := range flags {
-		criteria = append(criteria, estate.Criterion{Find: f.finder(statuses), Patterns: f.values})
+		criteria = append(criteria, estate.Criterion{FindMatches: f.finder(statuses), Patterns: f.values})
 	}
 
 	selected, misses := estate.Select(statuses, criteria...)
 	for _, miss := range misses {
-		if f := flags[miss.Criterion]; !f.mayMiss {
-			return nil, fmt.Errorf("%w, because %s matches none: the command status lists all integrations", ErrEmpty, f.valuePositionText(miss.Pattern))
+		if f := flags[miss.CriterionIndex]; !f.mayMiss {
+			return nil, fmt.Errorf("%w, because %s matches none: the command status lists all integrations", ErrEmpty, f.valuePositionText(miss.PatternIndex))
 		}
 	}
 
@@ -101,19 +101,19 @@ func (s Selection) checkAmbiguity(statuses []estate.Status) error {
 type selectionFlag struct {
 	name    string
 	values  []string
-	finder  func([]estate.Status) estate.Finder
+	finder  func([]estate.Status) estate.PatternMatcher
 	mayMiss bool // a value that matches no integration is not an error
 }
 
 // flags returns a selectionFlag for each nonempty list of the selection.
 func (s Selection) flags() []selectionFlag {
 	return slices.DeleteFunc([]selectionFlag{
-		{"NAME", s.Names, estate.NameFinder, false},
-		{"--pod", s.Pods, estate.PodFinder, false},
-		{"--owner", s.Owners, estate.OwnerFinder, false},
-		{"--directory", s.Directories, estate.DirectoryFinder, false},
-		{"--signer", s.Signers, estate.SignerFinder, false},
-		{"--state", s.States, estate.StateFinder, true},
+		{"NAME", s.Names, estate.NameMatcher, false},
+		{"--pod", s.Pods, estate.PodMatcher, false},
+		{"--owner", s.Owners, estate.OwnerMatcher, false},
+		{"--directory", s.Directories, estate.DirectoryMatcher, false},
+		{"--signer", s.Signers, estate.SignerMatcher, false},
+		{"--state", s.States, estate.StateMatcher, true},
 	}, func(f selectionFlag) bool { return len(f.values) == 0 })
 }
 

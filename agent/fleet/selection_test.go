@@ -12,7 +12,7 @@ func TestSelect(t *testing.T) {
 	t.Parallel()
 	all := []estate.Status{
 		{Mount: "eu", Name: "gl", ServerURL: "https://a.example", Owner: "Finance/GL [EU]", Directory: "prod", State: account.StateOK},
-		{Mount: "eu", Name: "gl-test", ServerURL: "https://a.example:8443", State: account.StateRejected, Token: &estate.Token{Signer: "fin"}},
+		{Mount: "eu", Name: "gl-test", ServerURL: "https://a.example:8443", State: account.StateRejected, Token: &estate.TokenAccessStatus{Signer: "fin"}},
 		{Mount: "ns/us", Name: "gl", ServerURL: "https://b.example", Owner: "tax", State: account.StateOK},
 	}
 

@@ -37,7 +37,7 @@ type Source interface {
 
 // Run sends the heartbeat until ctx ends. It reads the configuration and the file for each call, so both can change while it runs.
 func Run(ctx context.Context, source Source, client *http.Client, log hclog.Logger) {
-	h := &heartbeat{source: source, client: client, log: log, logged: map[string]bool{}}
+	h := &heartbeat{source: source, client: client, log: log, loggedFaults: map[string]bool{}}
 	for {
 		select {
 		case <-time.After(time.Until(h.sendOrWithhold(ctx, clock.Monotonic()))):
@@ -52,9 +52,9 @@ type heartbeat struct {
 	client *http.Client
 	log    hclog.Logger
 
-	withheldSince time.Time       // when the due call was first withheld, or zero
-	accepted      bool            // the monitoring service accepted a call, and no fault was logged since
-	logged        map[string]bool // the faults that were logged since the last accepted call
+	withheldSince    time.Time       // when the due call was first withheld, or zero
+	acceptanceLogged bool            // the monitoring service accepted a call, and no fault was logged since
+	loggedFaults     map[string]bool // the faults that were logged since the last accepted call
 }
 
 // sendOrWithhold calls the monitoring service, unless the heartbeat is turned off or the daemon might fail to report a problem. It returns
@@ -64,8 +64,8 @@ func (h *heartbeat) sendOrWithhold(ctx context.Context, now time.Time) time.Time
 	if cfg.HeartbeatURLFile == "" {
 		// Reset the state, so that the results are logged as after a start if a reload turns the heartbeat on again.
 		h.withheldSince = time.Time{}
-		h.accepted = false
-		clear(h.logged)
+		h.acceptanceLogged = false
+		clear(h.loggedFaults)
 		return now.Add(recheckInterval)
 	}
 
@@ -88,10 +88,10 @@ func (h *heartbeat) sendOrWithhold(ctx context.Context, now time.Time) time.Time
 // is stopping.
 func (h *heartbeat) logResult(ctx context.Context, err error) {
 	if err == nil {
-		if !h.accepted {
+		if !h.acceptanceLogged {
 			h.log.Info("the heartbeat was accepted")
-			h.accepted = true
-			clear(h.logged)
+			h.acceptanceLogged = true
+			clear(h.loggedFaults)
 		}
 		return
 	}
@@ -108,9 +108,9 @@ func (h *heartbeat) logResult(ctx context.Context, err error) {
 
 // markFaultIfNew records a fault, and reports whether this is its first occurrence since the last accepted call, so that it should be logged.
 func (h *heartbeat) markFaultIfNew(fault string) bool {
-	known := h.logged[fault]
-	h.logged[fault] = true
-	h.accepted = false
+	known := h.loggedFaults[fault]
+	h.loggedFaults[fault] = true
+	h.acceptanceLogged = false
 	return !known
 }
 

@@ -22,11 +22,11 @@ func AllowedHosts(ctx context.Context, e Engine, mount string) []string {
 	return config.Hosts
 }
 
-// An addressLikelihood says how likely a column or key is, judging by its label, to hold the address of the site that a login belongs to.
-type addressLikelihood int
+// A siteURLLikelihood says how likely a column or key is, judging by its label, to hold the address of the site that a login belongs to.
+type siteURLLikelihood int
 
 const (
-	addressRuledOut        addressLikelihood = iota // the label is that of a note, of another field, or of an unrelated link
+	addressRuledOut        siteURLLikelihood = iota // the label is that of a note, of another field, or of an unrelated link
 	addressPossible                                 // the label gives no hint, so an address counts only at the start of the value
 	addressLikely                                   // the label mentions an address, as in DB_HOST
 	addressCertain                                  // the label means the login's address, as in URL
@@ -53,9 +53,9 @@ func splitLabelWords(label string) string {
 	return strings.ToLower(wordStart.ReplaceAllString(label, "$1 $2"))
 }
 
-// addressLikelihoodOf returns how likely the column or key with the given label is to hold the login's address. The field argument is the
+// siteURLLikelihoodOf returns how likely the column or key with the given label is to hold the login's address. The field argument is the
 // field that is read from that column or key, or "" if there is none.
-func addressLikelihoodOf(label, field string) addressLikelihood {
+func siteURLLikelihoodOf(label, field string) siteURLLikelihood {
 	switch {
 	case !slices.Contains([]string{"", fieldName, fieldOwner, fieldDescription}, field):
 		return addressRuledOut
@@ -72,15 +72,15 @@ func addressLikelihoodOf(label, field string) addressLikelihood {
 	return addressPossible
 }
 
-// A site is an address in a cell.
-type site struct {
+// A siteAddress is an address in a cell.
+type siteAddress struct {
 	text       string
 	host, port string // the port is empty unless the address has one
 }
 
-// parseSite parses an address with or without a scheme. It returns false for a mail address, and for text that does not look enough like an
+// parseSiteAddress parses an address with or without a scheme. It returns false for a mail address, and for text that does not look enough like an
 // address for a cell with the given likelihood.
-func parseSite(text string, likelihood addressLikelihood) (site, bool) {
+func parseSiteAddress(text string, likelihood siteURLLikelihood) (siteAddress, bool) {
 	isJDBC := strings.HasPrefix(text, "jdbc:")
 	_, authority, hasScheme := strings.Cut(text, "://")
 	if !hasScheme {
@@ -93,13 +93,13 @@ func parseSite(text string, likelihood addressLikelihood) (site, bool) {
 	// In a URL, a login may precede the host. Other text with an @ is a mail address.
 	if at := strings.LastIndex(authority, "@"); at >= 0 {
 		if !hasScheme && !isJDBC {
-			return site{}, false
+			return siteAddress{}, false
 		}
 		authority = authority[at+1:]
 	}
 
 	u := url.URL{Host: strings.ToLower(authority)}
-	s := site{text: text, host: strings.TrimSuffix(u.Hostname(), "."), port: u.Port()}
+	s := siteAddress{text: text, host: strings.TrimSuffix(u.Hostname(), "."), port: u.Port()}
 
 	// The less likely the cell is to hold an address, the more the text has to look like one.
 	switch {
@@ -118,13 +118,13 @@ func parseSite(text string, likelihood addressLikelihood) (site, bool) {
 }
 
 // findSites returns the addresses in a cell. Bitwarden and 1Password put several into one.
-func findSites(text string, likelihood addressLikelihood) (found []site) {
+func findSites(text string, likelihood siteURLLikelihood) (found []siteAddress) {
 	if likelihood == addressRuledOut {
 		return nil
 	}
 
 	for _, word := range strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(`,;| "<>()`, r) || isInvisible(r) }) {
-		if s, ok := parseSite(word, likelihood); ok {
+		if s, ok := parseSiteAddress(word, likelihood); ok {
 			found = append(found, s)
 		} else if likelihood == addressPossible && len(found) == 0 { // the cell is prose, so ignore any address later in it
 			return nil
@@ -134,61 +134,63 @@ func findSites(text string, likelihood addressLikelihood) (found []site) {
 }
 
 // matchesURL reports whether s is the pod at serverURL. An address without a port matches any port.
-func (s site) matchesURL(serverURL string) bool {
-	pod, ok := parseSite(serverURL, addressCertain)
+func (s siteAddress) matchesURL(serverURL string) bool {
+	pod, ok := parseSiteAddress(serverURL, addressCertain)
 	return ok && s.host == pod.host && (s.port == "" || s.port == pod.port || (s.port == "443" && pod.port == ""))
 }
 
 // resemblesPod reports whether s has the host name of a Fusion pod. It excludes the similar host of a pod's sign-in page, which begins with
 // "login-".
-func (s site) resemblesPod() bool {
+func (s siteAddress) resemblesPod() bool {
 	return strings.HasSuffix(s.host, ".oraclecloud.com") && strings.Contains(s.host, ".fa.") && !strings.HasPrefix(s.host, "login-")
 }
 
 // defaultURL returns the pod's base URL from the flag --set server_url, or "" if that flag is not given.
 func (o Options) defaultURL() string {
-	address, _ := parseURL(trim(o.Set[fieldURL])) // Options.validate has already rejected an invalid URL
+	address, _ := parseURL(trim(o.DefaultsByField[fieldURL])) // Options.validate has already rejected an invalid URL
 	return address
 }
 
 // isOtherSite reports whether the host of s differs from the host given with --set server_url, and does not look like a Fusion pod either.
-func (o Options) isOtherSite(s site) bool {
-	return !site{host: s.host}.matchesURL(o.defaultURL()) && !s.resemblesPod()
+func (o Options) isOtherSite(s siteAddress) bool {
+	return !siteAddress{host: s.host}.matchesURL(o.defaultURL()) && !s.resemblesPod()
 }
 
 // chooseAddress picks the pod's address from a server_url cell, which may hold several addresses. It prefers the pod given with --set
 // server_url, and then a host that the mount allows. The ambiguous result is true if another allowed host was as good as the chosen one.
 func (o Options) chooseAddress(c cell) (address string, ambiguous bool) {
-	found := findSites(c.text, max(c.addressLikelihood, addressCertain)) // a cell that is read as server_url holds addresses, whatever its label
+	found := findSites(c.text, max(c.siteURLLikelihood, addressCertain)) // a cell that is read as server_url holds addresses, whatever its label
 	pod := o.defaultURL()
 	switch {
-	case len(found) == 0, len(found) == 1 && c.addressLikelihood != addressCertainInExport:
+	case len(found) == 0, len(found) == 1 && c.siteURLLikelihood != addressCertainInExport:
 		return c.text, false
-	case slices.ContainsFunc(found, func(s site) bool { return s.matchesURL(pod) }):
+	case slices.ContainsFunc(found, func(s siteAddress) bool { return s.matchesURL(pod) }):
 		return pod, false
 	}
 
-	isAllowed := func(s site) bool {
+	isAllowed := func(s siteAddress) bool {
 		return o.AllowedHosts == nil || oracle.HostAllowed(o.AllowedHosts, "https://"+s.hostPort())
 	}
-	isValid := func(s site) bool {
+	isValid := func(s siteAddress) bool {
 		_, err := parseURL(s.text)
 		return err == nil
 	}
 
 	// Apply the filters in order of priority, but skip a filter that would leave no address.
-	for _, better := range []func(site) bool{isAllowed, isValid, site.resemblesPod} {
+	for _, better := range []func(siteAddress) bool{isAllowed, isValid, siteAddress.resemblesPod} {
 		if slices.ContainsFunc(found, better) {
-			found = slices.DeleteFunc(found, func(s site) bool { return !better(s) })
+			found = slices.DeleteFunc(found, func(s siteAddress) bool { return !better(s) })
 		}
 	}
 
 	first := found[0]
-	isOtherHost := func(s site) bool { return !s.matchesURL("https://" + first.hostPort()) }
+	isOtherHost := func(s siteAddress) bool { return !s.matchesURL("https://" + first.hostPort()) }
 	return first.text, isAllowed(first) && slices.ContainsFunc(found, isOtherHost)
 }
 
-func (s site) hostPort() string { return strings.TrimSuffix(net.JoinHostPort(s.host, s.port), ":") }
+func (s siteAddress) hostPort() string {
+	return strings.TrimSuffix(net.JoinHostPort(s.host, s.port), ":")
+}
 
 // checkSite returns an error if a cell of the record has the address of a site other than the pod at serverURL. It also reports whether any
 // cell names that pod. In that case, another site's address is an error only under a label that means the login's address, such as URL.
@@ -196,29 +198,29 @@ func (r record) checkSite(serverURL string) (namesPod bool, err error) {
 	namesPod = hasText(r.fields[fieldURL].text)
 	var other cell
 	for _, c := range r.otherAddressCells {
-		found := findSites(c.text, c.addressLikelihood)
-		if slices.ContainsFunc(found, func(s site) bool { return s.matchesURL(serverURL) }) {
+		found := findSites(c.text, c.siteURLLikelihood)
+		if slices.ContainsFunc(found, func(s siteAddress) bool { return s.matchesURL(serverURL) }) {
 			namesPod = true
-		} else if len(found) > 0 && c.addressLikelihood > other.addressLikelihood {
+		} else if len(found) > 0 && c.siteURLLikelihood > other.siteURLLikelihood {
 			other = c
 		}
 	}
 
-	if other.addressLikelihood == addressRuledOut || (namesPod && other.addressLikelihood < addressCertain) {
+	if other.siteURLLikelihood == addressRuledOut || (namesPod && other.siteURLLikelihood < addressCertain) {
 		return namesPod, nil
 	}
-	return namesPod, otherSiteError(other.where)
+	return namesPod, loginForOtherSiteError(other.columnOrKey)
 }
 
-func otherSiteError(where string) error {
+func loginForOtherSiteError(where string) error {
 	return skipf("%s has the address of another site, so the password was not sent: if this is a user of the pod, "+
 		"correct or remove that address", where)
 }
 
-// skipOtherSites keeps the passwords of other sites in a password manager's export from being sent. It acts only if --set server_url is
+// skipPossibleNonPodLogins keeps the passwords of other sites in a password manager's export from being sent. It acts only if --set server_url is
 // given and the export has logins of other sites. It then skips each login without an address, which may belong to any site. If the mount
 // allows every host, it also skips each login whose address is not recognized as a pod, because the engine would send the password there.
-func (o Options) skipOtherSites(users []User) {
+func (o Options) skipPossibleNonPodLogins(users []User) {
 	isOther := func(u User) bool { return u.otherSite || u.addressUnrecognized }
 	if o.defaultURL() == "" || !slices.ContainsFunc(users, isOther) {
 		return
@@ -233,7 +235,7 @@ func (o Options) skipOtherSites(users []User) {
 				"if this is a user of the pod, fill in its address")
 		case u.addressUnrecognized && slices.Contains(o.AllowedHosts, "*"):
 			u.otherSite = true
-			u.Err = otherSiteError(u.locationsByField[fieldURL])
+			u.Err = loginForOtherSiteError(u.locationsByField[fieldURL])
 		}
 	}
 }

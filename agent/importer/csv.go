@@ -25,39 +25,39 @@ var (
 
 // A sheet is a CSV file whose header has been read.
 type sheet struct {
-	scanner
+	csvScanner
 	header          []string
 	format          format
 	columnsByField  map[string][]int
 	rowsAboveHeader [][]string
 
 	fieldsByColumn     []string            // the field that is read from each column, or ""
-	addressLikelihoods []addressLikelihood // by column index
+	siteURLLikelihoods []siteURLLikelihood // by column index
 	cyberArkColumns    map[string][]int    // the columns "port" and "secrettype" of CyberArk
 
 	suspectRows suspectRowRange
 }
 
 // ReadCSV reads users from a spreadsheet that was saved as text. A mistake in one row is reported in that row's Err.
-func ReadCSV(r io.Reader, o Options) (Source, error) {
+func ReadCSV(r io.Reader, o Options) (ParsedSource, error) {
 	if err := o.validate(); err != nil {
-		return Source{}, err
+		return ParsedSource{}, err
 	}
 
 	text, guessed, err := ReadText(r)
 	if err != nil {
-		return Source{}, err
+		return ParsedSource{}, err
 	}
 	if trim(text) == "" {
-		return Source{}, errors.New("the file is empty: save it again")
+		return ParsedSource{}, errors.New("the file is empty: save it again")
 	}
 	if jsonStart.MatchString(text) {
-		return Source{}, errors.New("the file is JSON, but import reads CSV: export it as CSV, with a row for each user")
+		return ParsedSource{}, errors.New("the file is JSON, but import reads CSV: export it as CSV, with a row for each user")
 	}
 
 	s := o.findHeader(text)
 	if err := s.checkHeader(o); err != nil {
-		return Source{}, err
+		return ParsedSource{}, err
 	}
 
 	s.classifyColumns()
@@ -81,7 +81,7 @@ func (o Options) findHeader(text string) sheet {
 	var best sheet
 	for _, separator := range separators {
 		// Each row in turn is taken for the header, until one has the columns of a login.
-		s := sheet{scanner: scanner{unreadText: text, separator: separator}}
+		s := sheet{csvScanner: csvScanner{unreadText: text, separator: separator}}
 		for s.unreadText != "" && s.row <= maxTitleRows && !s.hasLogin() {
 			if s.header != nil {
 				s.rowsAboveHeader = append(s.rowsAboveHeader, s.header)
@@ -89,7 +89,7 @@ func (o Options) findHeader(text string) sheet {
 
 			offset := len(text) - len(s.unreadText)
 			line, _, _ := strings.Cut(s.unreadText, "\n")
-			s.header, _ = s.next()
+			s.header, _ = s.nextRow()
 			if continuesCell(offset) {
 				continue
 			}
@@ -127,9 +127,9 @@ func isPadded(line, separator string) bool {
 func quotedOffsetPredicate(text string, separators []string) func(offset int) bool {
 	var rows [][2]int
 	for _, separator := range separators {
-		for s := (scanner{unreadText: text, separator: separator}); s.unreadText != "" && s.row <= maxTitleRows; {
+		for s := (csvScanner{unreadText: text, separator: separator}); s.unreadText != "" && s.row <= maxTitleRows; {
 			start := len(text) - len(s.unreadText)
-			s.next()
+			s.nextRow()
 			rows = append(rows, [2]int{start, len(text) - len(s.unreadText)})
 		}
 	}
@@ -148,7 +148,7 @@ func (s *sheet) hasClientSecret() bool {
 
 // checkHeader returns an error if a field has several columns, or a required field has none.
 func (s *sheet) checkHeader(o Options) error {
-	given := func(field string) bool { return s.has(field) || o.Set[field] != "" }
+	given := func(field string) bool { return s.has(field) || o.DefaultsByField[field] != "" }
 
 	// Report client secrets first. The errors below advise --map password=COLUMN, which would lead people to import a client secret as a
 	// password, and so send it to the pod.
@@ -174,7 +174,7 @@ func (s *sheet) checkHeader(o Options) error {
 				s.row, columnName(columns[0]), columnName(columns[1]), f.name)
 		case len(columns) > 0:
 			// The field has a column. The remaining cases handle a field without one.
-		case o.Map[f.name] != "":
+		case o.LabelsByField[f.name] != "":
 			return fmt.Errorf("the header in row %d lacks the column that --map names for %s: check its spelling", s.row, f.name)
 		case f.name == fieldURL && !given(fieldURL):
 			return fmt.Errorf("the header in row %d has no server_url: add --map server_url=COLUMN, "+
@@ -196,17 +196,17 @@ func (s *sheet) classifyColumns() {
 	fields := fieldsByIndex(s.columnsByField)
 	for i, label := range s.header {
 		s.fieldsByColumn = append(s.fieldsByColumn, fields[i])
-		s.addressLikelihoods = append(s.addressLikelihoods, addressLikelihoodOf(label, fields[i]))
+		s.siteURLLikelihoods = append(s.siteURLLikelihoods, siteURLLikelihoodOf(label, fields[i]))
 	}
 
 	if s.format.isPasswordManager() {
 		for _, i := range indexesOf(s.header, "url "+s.format.addressLabels) {
 			if fields[i] == "" || fields[i] == fieldURL {
-				s.addressLikelihoods[i] = addressCertainInExport
+				s.siteURLLikelihoods[i] = addressCertainInExport
 			}
 		}
 		for _, i := range indexesOf(s.header, "note notes comments extra") { // people keep a login's address in its notes
-			s.addressLikelihoods[i] = addressPossible
+			s.siteURLLikelihoods[i] = addressPossible
 		}
 	}
 
@@ -216,8 +216,8 @@ func (s *sheet) classifyColumns() {
 }
 
 // readRows returns the users in the rows below the header.
-func (s *sheet) readRows(o Options) (Source, error) {
-	var source Source
+func (s *sheet) readRows(o Options) (ParsedSource, error) {
+	var source ParsedSource
 	if ignored := s.ignoredColumns(); len(ignored) > 0 {
 		source.noteIgnored(ignored)
 	}
@@ -233,13 +233,13 @@ func (s *sheet) readRows(o Options) (Source, error) {
 	width := s.expectedCellCount()
 	for count := 0; s.unreadText != ""; {
 		unread := s.unreadText
-		cells, brokenCell := s.next()
+		cells, brokenCell := s.nextRow()
 		if !slices.ContainsFunc(cells, hasText) {
 			continue
 		}
 		count++
 		if count > MaxUsers {
-			return Source{}, errTooManyEntries
+			return ParsedSource{}, errTooManyEntries
 		}
 
 		// A cell with unbalanced quotes may extend over the following rows, so those rows fail too.
@@ -260,11 +260,11 @@ func (s *sheet) readRows(o Options) (Source, error) {
 		}
 	}
 	if len(source.Users) == 0 {
-		return Source{}, errors.New("the file has a header but no users: check that the right sheet was saved")
+		return ParsedSource{}, errors.New("the file has a header but no users: check that the right sheet was saved")
 	}
 
 	if s.format.isPasswordManager() {
-		o.skipOtherSites(source.Users)
+		o.skipPossibleNonPodLogins(source.Users)
 	}
 	markDuplicates(source.Users)
 	return source, nil
@@ -272,7 +272,7 @@ func (s *sheet) readRows(o Options) (Source, error) {
 
 // ignoredColumns returns the names of the columns from which no field is read, with their headings if those are plain labels.
 func (s *sheet) ignoredColumns() (names []string) {
-	for _, i := range unmatched(s.header, s.columnsByField) {
+	for _, i := range unmatchedLabelIndexes(s.header, s.columnsByField) {
 		name := columnName(i)
 		if label := trim(s.header[i]); plainLabel.MatchString(label) {
 			name += " (" + label + ")"
@@ -283,7 +283,7 @@ func (s *sheet) ignoredColumns() (names []string) {
 }
 
 // reportUserlessRow adds a note about a row without a user to source, or a skipped user if a cell of the row seems to hold a login.
-func (s *sheet) reportUserlessRow(source *Source, where string, cells []string) {
+func (s *sheet) reportUserlessRow(source *ParsedSource, where string, cells []string) {
 	column := s.findStrayLoginColumn(cells)
 	if column < 0 {
 		source.Notes = append(source.Notes, where+" has no user and was skipped")
@@ -298,8 +298,8 @@ func (s *sheet) reportUserlessRow(source *Source, where string, cells []string) 
 // row wider than the header, it returns the width of the shortest row.
 func (s *sheet) expectedCellCount() int {
 	width := maxColumns
-	for ahead := s.scanner; ahead.unreadText != "" && width > len(s.header); {
-		if cells, _ := ahead.next(); len(cells) >= len(s.header) && slices.ContainsFunc(cells, hasText) {
+	for ahead := s.csvScanner; ahead.unreadText != "" && width > len(s.header); {
+		if cells, _ := ahead.nextRow(); len(cells) >= len(s.header) && slices.ContainsFunc(cells, hasText) {
 			width = min(width, len(cells))
 		}
 	}

@@ -21,10 +21,10 @@ const (
 )
 
 func options() Options {
-	return Options{Now: time.Date(2026, 12, 25, 0, 0, 0, 0, time.UTC), Set: map[string]string{"server_url": pod}}
+	return Options{Now: time.Date(2026, 12, 25, 0, 0, 0, 0, time.UTC), DefaultsByField: map[string]string{"server_url": pod}}
 }
 
-func read(t *testing.T, text string, o Options) Source {
+func read(t *testing.T, text string, o Options) ParsedSource {
 	t.Helper()
 	source, err := ReadCSV(strings.NewReader(text), o)
 	if err != nil {
@@ -34,7 +34,7 @@ func read(t *testing.T, text string, o Options) Source {
 }
 
 // values returns the fields of each user, or the position of its error.
-func values(source Source, fields ...string) (rows []string) {
+func values(source ParsedSource, fields ...string) (rows []string) {
 	for _, u := range source.Users {
 		var row []string
 		for _, field := range fields {
@@ -109,8 +109,8 @@ func TestDuplicates(t *testing.T) {
 
 func TestMapAndSet(t *testing.T) {
 	o := options()
-	o.Map = map[string]string{"username": "name", "password": "Kennwort", "policy": ""}
-	o.Set["owner"] = "Finance"
+	o.LabelsByField = map[string]string{"username": "name", "password": "Kennwort", "policy": ""}
+	o.DefaultsByField["owner"] = "Finance"
 	source := read(t, "Name;KENNWORT;Owner;Policy;Modules\nA;1;;old one;\"gl; AP\"\nB;2;Tax;;General Ledger/AR FA\n", o)
 	equal(t, values(source, "name", "password", "owner", "policy", "modules"), "a 1 Finance  GL,AP", "b 2 Tax  GL,AR,FA")
 }

@@ -39,16 +39,16 @@ const (
 	fieldDescription     = "description"
 )
 
-// A field is a value that an import can set.
-type field struct {
+// An importableField is a value that an import can set.
+type importableField struct {
 	name    string
 	aliases string // other accepted labels, normalized by foldLabel and separated by spaces
 	parse   func(string) (string, error)
 }
 
-func (o Options) fields() []field {
-	return []field{
-		{fieldName, "integration integrationname", checkTitle},
+func (o Options) fields() []importableField {
+	return []importableField{
+		{fieldName, "integration integrationname", checkTitleYieldsName},
 		{fieldURL, "url server pod podurl host baseurl oraclefinancialsserverurl", parseURL},
 		{fieldUsername, "user login oracleuser oraclefinancialsusername", parseUsername},
 		{fieldPassword, "pass passwd pwd pw oraclefinancialspassword", checkPassword},
@@ -81,7 +81,7 @@ func foldLabel(label string) string {
 }
 
 // matchLabels returns, for each field, the indexes of the labels (column headings or KV keys) that name the field. It looks for the label given
-// in Options.Map, or else the field's name, or else its aliases. Several indexes mean that the labels are ambiguous.
+// in Options.LabelsByField, or else the field's name, or else its aliases. Several indexes mean that the labels are ambiguous.
 func (o Options) matchLabels(labels []string) map[string][]int {
 	indexes := map[string][]int{}
 	for i, label := range labels {
@@ -92,18 +92,18 @@ func (o Options) matchLabels(labels []string) map[string][]int {
 	}
 
 	found := map[string][]int{}
-	for name, label := range o.Map {
+	for name, label := range o.LabelsByField {
 		found[name] = indexes[foldLabel(label)]
 	}
 
 	// A label that --map assigns to a field must not also match another field by name or alias. Such labels are deleted only after the loop
 	// above, because --map may assign one label to several fields.
-	for _, label := range o.Map {
+	for _, label := range o.LabelsByField {
 		delete(indexes, foldLabel(label))
 	}
 
 	for _, f := range o.fields() {
-		if _, mapped := o.Map[f.name]; mapped {
+		if _, mapped := o.LabelsByField[f.name]; mapped {
 			continue
 		}
 		found[f.name] = indexes[foldLabel(f.name)]
@@ -123,7 +123,7 @@ func (o Options) validate() error {
 	var names []string
 	for _, f := range o.fields() {
 		names = append(names, f.name)
-		value, set := o.Set[f.name]
+		value, set := o.DefaultsByField[f.name]
 		if !set {
 			continue
 		}
@@ -135,7 +135,7 @@ func (o Options) validate() error {
 		}
 	}
 
-	for _, name := range slices.AppendSeq(slices.Collect(maps.Keys(o.Set)), maps.Keys(o.Map)) {
+	for _, name := range slices.AppendSeq(slices.Collect(maps.Keys(o.DefaultsByField)), maps.Keys(o.LabelsByField)) {
 		if !slices.Contains(names, name) {
 			return fmt.Errorf("--set or --map has an unknown field before the equals sign: use one of %s", strings.Join(names, ", "))
 		}
@@ -152,8 +152,8 @@ func (o Options) validate() error {
 	return nil
 }
 
-// unmatched returns the indexes of the labels that do not match any field.
-func unmatched(labels []string, matches map[string][]int) []int {
+// unmatchedLabelIndexes returns the indexes of the labels that do not match any field.
+func unmatchedLabelIndexes(labels []string, matches map[string][]int) []int {
 	used := slices.Concat(slices.Collect(maps.Values(matches))...)
 	var rest []int
 	for i, label := range labels {

@@ -106,14 +106,14 @@ func (f format) matchLabels(header []string, o Options) map[string][]int {
 // labelsApplyTo reports whether the format's own labels should be used to find columns for a field. The found argument holds the columns
 // that Options.matchLabels has already found for that field.
 func (f format) labelsApplyTo(field string, header []string, found []int, o Options) bool {
-	_, mapped := o.Map[field]
+	_, mapped := o.LabelsByField[field]
 	switch {
 	case mapped:
 		return false
 	case field == fieldURL && f.isPasswordManager(): // read all address columns, unless one is named server_url
 		return len(found) == 0 || foldLabel(header[found[0]]) != foldLabel(fieldURL)
 	case field == fieldURL: // in a plain sheet, "Address" may mean something else
-		return len(found) == 0 && o.Set[fieldURL] == ""
+		return len(found) == 0 && o.DefaultsByField[fieldURL] == ""
 	}
 	return len(found) == 0
 }
@@ -153,7 +153,7 @@ var (
 
 // hasKeePassEscapes reports whether the remaining text uses the escapes of KeePass. Other programs write standard CSV under the same
 // header.
-func (s scanner) hasKeePassEscapes() bool {
+func (s csvScanner) hasKeePassEscapes() bool {
 	if strings.Contains(keePassEscape.ReplaceAllString(s.unreadText, ""), `\`) {
 		return false
 	}

@@ -11,18 +11,18 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/input"
 )
 
-// A leaf is a value of a KV secret that is no object or list.
-type leaf struct {
-	path  string // such as data.username
-	label string // the last key of the path
-	text  string
+// A kvSecretValue is a value of a KV secret that is no object or list.
+type kvSecretValue struct {
+	path        string // such as data.username
+	lastPathKey string // the last key of the path
+	text        string
 }
 
 // maxDepth limits the search for logins and addresses in nested values.
 const maxDepth = 8
 
 // leaves returns the values in a key of a secret, including those in objects, lists and strings that hold JSON.
-func leaves(path, label string, value any, depth int) (found []leaf) {
+func leaves(path, label string, value any, depth int) (found []kvSecretValue) {
 	if depth > maxDepth {
 		return nil
 	}
@@ -52,23 +52,23 @@ func leaves(path, label string, value any, depth int) (found []leaf) {
 	}
 
 	if text := fmt.Sprint(value); hasText(text) {
-		return []leaf{{path, label, text}}
+		return []kvSecretValue{{path, label, text}}
 	}
 	return nil
 }
 
 // addressCells returns the values of a key as cells that may hold an address. The items of a list become one cell. A nested value may
 // describe something other than the secret's login, so it is at most addressLikely, which is too low to contradict a server_url.
-func addressCells(key, field string, values []leaf) (cells []cell) {
+func addressCells(key, field string, values []kvSecretValue) (cells []cell) {
 	for len(values) > 0 {
 		first := values[0]
 		var lines []string
 		for ; len(values) > 0 && values[0].path == first.path; values = values[1:] {
 			lines = append(lines, values[0].text)
 		}
-		c := cell{strings.Join(lines, "\n"), "key " + first.path, addressLikelihoodOf(first.label, field)}
+		c := cell{strings.Join(lines, "\n"), "key " + first.path, siteURLLikelihoodOf(first.lastPathKey, field)}
 		if first.path != key {
-			c.addressLikelihood = min(c.addressLikelihood, addressLikely)
+			c.siteURLLikelihood = min(c.siteURLLikelihood, addressLikely)
 		}
 		cells = append(cells, c)
 	}
@@ -94,14 +94,14 @@ func isPasswordLabel(label string) bool {
 // loginKeys are the paths of the keys that seem to hold a login.
 type loginKeys struct{ usernames, passwords, possiblePasswords, addresses, embeddedLogins []string }
 
-func findLoginKeys(values []leaf) (k loginKeys) {
+func findLoginKeys(values []kvSecretValue) (k loginKeys) {
 	for _, v := range values {
-		switch label := splitLabelWords(v.label); {
-		case mentionsLogin(v.text), holdsUserAndPassword(v):
+		switch label := splitLabelWords(v.lastPathKey); {
+		case containsUsernameAndPassword(v.text), holdsUserAndPassword(v):
 			k.embeddedLogins = append(k.embeddedLogins, v.path)
-		case isPasswordLabel(v.label):
+		case isPasswordLabel(v.lastPathKey):
 			k.passwords = append(k.passwords, v.path)
-		case addressLikelihoodOf(v.label, "") >= addressLikely && len(findSites(v.text, addressLikely)) > 0:
+		case siteURLLikelihoodOf(v.lastPathKey, "") >= addressLikely && len(findSites(v.text, addressLikely)) > 0:
 			k.addresses = append(k.addresses, v.path)
 		case secretKey.MatchString(label):
 			k.possiblePasswords = append(k.possiblePasswords, v.path)
@@ -116,15 +116,15 @@ func findLoginKeys(values []leaf) (k loginKeys) {
 }
 
 // holdsUserAndPassword reports whether a value is "user:password", or a password whose key is the user name, such as INT_GL.
-func holdsUserAndPassword(v leaf) bool {
-	label := splitLabelWords(v.label)
+func holdsUserAndPassword(v kvSecretValue) bool {
+	label := splitLabelWords(v.lastPathKey)
 	if strings.Contains(v.text, " ") || passwordKey.MatchString(label) || nonPasswordKey.MatchString(label) {
 		return false
 	}
 	if username, password, ok := strings.Cut(v.text, ":"); ok {
 		return resemblesUsername(username) && input.ResemblesPassword(password) && !strings.HasPrefix(password, "//")
 	}
-	isUsername := resemblesUsername(v.label) && (v.label == strings.ToUpper(v.label) || strings.Contains(v.label, "@"))
+	isUsername := resemblesUsername(v.lastPathKey) && (v.lastPathKey == strings.ToUpper(v.lastPathKey) || strings.Contains(v.lastPathKey, "@"))
 	return isUsername && input.ResemblesPassword(v.text) && !usernameKey.MatchString(label) && !secretKey.MatchString(label)
 }
 

@@ -32,60 +32,60 @@ type kvReader struct {
 	options     Options
 	mount       string
 	versioned   bool
-	source      Source
+	parsed      ParsedSource
 	listedCount int // folders and secrets listed so far
 	ignoredKeys map[string]bool
 }
 
 // ReadKV reads one secret, or all secrets below a folder, from a KV engine of version 1 or 2. The root path has the form that the
 // "vault kv" command accepts. ReadKV calls progress after each secret.
-func ReadKV(ctx context.Context, vault Vault, root string, o Options, progress func(done, total int, name string)) (Source, error) {
+func ReadKV(ctx context.Context, vault Vault, root string, o Options, progress func(done, total int, name string)) (ParsedSource, error) {
 	if err := o.validate(); err != nil {
-		return Source{}, err
+		return ParsedSource{}, err
 	}
 
 	r := kvReader{vault: vault, options: o, ignoredKeys: map[string]bool{}}
 	folder, err := r.findMountAndSubpath(ctx, strings.Trim(root, "/"))
 	if err != nil {
-		return Source{}, err
+		return ParsedSource{}, err
 	}
 
-	secrets, err := r.list(ctx, folder)
+	secrets, err := r.listRecursively(ctx, folder)
 	if err != nil {
-		return Source{}, err
+		return ParsedSource{}, err
 	}
 
 	// The root path may itself be a secret. If so, and nothing is listed below it, drop the errors of the listing, which are all that
 	// r.source.Users holds so far. Importing a single secret needs no permission to list.
-	foundNothing := len(secrets)+len(r.source.Users) == 0
+	foundNothing := len(secrets)+len(r.parsed.Users) == 0
 	if data, err := r.read(ctx, folder); err == nil && len(data) > 0 {
 		if r.listedCount == 0 {
-			r.source.Users = nil
+			r.parsed.Users = nil
 		}
 		r.addSecret(folder, path.Base(folder), data)
 	} else if err != nil && foundNothing && folder != "" {
-		return Source{}, kvError("read the path of --kv", err)
+		return ParsedSource{}, kvError("read the path of --kv", err)
 	}
 
 	for i, secret := range secrets {
 		if data, err := r.read(ctx, secret); err == nil {
 			r.addSecret(secret, strings.TrimPrefix(secret, folder), data)
 		} else if err := r.recordOrReturnError(secret, "read the secret", err); err != nil {
-			return Source{}, err
+			return ParsedSource{}, err
 		}
 		progress(i+1, len(secrets), secret)
 	}
 
-	if len(r.source.Users) == 0 {
-		return Source{}, errors.New(`no secret at or below --kv has a user: give the path as "vault kv list" takes it, without data/, ` +
+	if len(r.parsed.Users) == 0 {
+		return ParsedSource{}, errors.New(`no secret at or below --kv has a user: give the path as "vault kv list" takes it, without data/, ` +
 			"and name other keys with --map username=KEY --map password=KEY")
 	}
 
 	if len(r.ignoredKeys) > 0 {
-		r.source.noteIgnored(slices.Sorted(maps.Keys(r.ignoredKeys)))
+		r.parsed.noteIgnored(slices.Sorted(maps.Keys(r.ignoredKeys)))
 	}
-	markDuplicates(r.source.Users)
-	return r.source, nil
+	markDuplicates(r.parsed.Users)
+	return r.parsed, nil
 }
 
 // findMountAndSubpath finds the KV mount that contains root, and returns root relative to that mount. It uses the same endpoint as Vault's
@@ -116,8 +116,8 @@ func (r *kvReader) apiPath(prefix, name string) string {
 	return path.Join(r.mount, prefix, name)
 }
 
-// list returns the paths of all secrets below a folder, including those in its subfolders.
-func (r *kvReader) list(ctx context.Context, folder string) ([]string, error) {
+// listRecursively returns the paths of all secrets below a folder, including those in its subfolders.
+func (r *kvReader) listRecursively(ctx context.Context, folder string) ([]string, error) {
 	listed, err := r.vault.ListSecrets(ctx, r.apiPath("metadata", folder))
 	if err != nil {
 		return nil, r.recordOrReturnError(folder, "list the folder", err)
@@ -137,13 +137,13 @@ func (r *kvReader) list(ctx context.Context, folder string) ([]string, error) {
 		name, _ := key.(string)
 		// Vault's client and server both clean a path, so a request for such a key would reach another secret or folder.
 		if slices.Contains([]string{"", ".", ".."}, strings.TrimSuffix(name, "/")) {
-			r.source.Users = append(r.source.Users, User{Where: r.mount + strings.TrimPrefix(folder+"/", "/") + name, Err: errOddPath})
+			r.parsed.Users = append(r.parsed.Users, User{Where: r.mount + strings.TrimPrefix(folder+"/", "/") + name, Err: errOddPath})
 			continue
 		}
 
 		found := []string{path.Join(folder, name)}
 		if strings.HasSuffix(name, "/") {
-			if found, err = r.list(ctx, found[0]); err != nil {
+			if found, err = r.listRecursively(ctx, found[0]); err != nil {
 				return nil, err
 			}
 		}
@@ -172,7 +172,7 @@ func (r *kvReader) recordOrReturnError(name, action string, err error) error {
 	if vaultauth.AsOutage(err) != nil || !errors.As(err, new(*api.ResponseError)) {
 		return kvError(action, err)
 	}
-	r.source.Users = append(r.source.Users, User{Where: r.mount + name, Err: kvError(action, err)})
+	r.parsed.Users = append(r.parsed.Users, User{Where: r.mount + name, Err: kvError(action, err)})
 	return nil
 }
 
@@ -200,7 +200,7 @@ func kvError(action string, err error) error {
 func (r *kvReader) addSecret(name, defaultName string, data map[string]any) {
 	where := r.mount + name
 	if data == nil {
-		r.source.Notes = append(r.source.Notes, where+" is deleted and was skipped")
+		r.parsed.Notes = append(r.parsed.Notes, where+" is deleted and was skipped")
 		return
 	}
 
@@ -209,10 +209,10 @@ func (r *kvReader) addSecret(name, defaultName string, data map[string]any) {
 	matches := r.options.matchLabels(keys)
 	fields := fieldsByIndex(matches)
 	rec := record{where: where, relativeKVPath: defaultName}
-	var notImported []leaf
+	var notImported []kvSecretValue
 	for i, key := range keys {
 		values := leaves(key, key, data[key], 0)
-		if addressLikelihoodOf(key, fields[i]) != addressRuledOut {
+		if siteURLLikelihoodOf(key, fields[i]) != addressRuledOut {
 			rec.otherAddressCells = append(rec.otherAddressCells, addressCells(key, fields[i], values)...)
 		}
 		if fields[i] == "" {
@@ -222,16 +222,16 @@ func (r *kvReader) addSecret(name, defaultName string, data map[string]any) {
 	otherLogin := findLoginKeys(notImported)
 
 	if matches[fieldUsername] == nil && matches[fieldPassword] == nil {
-		hasSigner := r.options.Set[fieldSigner] != "" || matches[fieldSigner] != nil
+		hasSigner := r.options.DefaultsByField[fieldSigner] != "" || matches[fieldSigner] != nil
 		if otherLogin.containLogin(hasSigner) {
-			r.source.Users = append(r.source.Users, User{Where: where, Err: skipf("%s", otherLogin.importAdvice(data))})
+			r.parsed.Users = append(r.parsed.Users, User{Where: where, Err: skipf("%s", otherLogin.importAdvice(data))})
 		} else {
-			r.source.Notes = append(r.source.Notes, where+" has no user and was skipped")
+			r.parsed.Notes = append(r.parsed.Notes, where+" has no user and was skipped")
 		}
 		return
 	}
 
-	for _, i := range unmatched(keys, matches) {
+	for _, i := range unmatchedLabelIndexes(keys, matches) {
 		r.ignoredKeys["key "+keys[i]] = true
 	}
 
@@ -244,7 +244,7 @@ func (r *kvReader) addSecret(name, defaultName string, data map[string]any) {
 	if hasUsernameAndPassword || len(otherLogin.embeddedLogins) > 0 {
 		user.Warnings = append(user.Warnings, "the secret also "+otherLogin.importAdvice(data))
 	}
-	r.source.Users = append(r.source.Users, user)
+	r.parsed.Users = append(r.parsed.Users, user)
 }
 
 // cellsOf returns a secret's cell for each field that matches a key. If a value is not text, or several keys match one field, it still
@@ -254,7 +254,7 @@ func (r *kvReader) cellsOf(data map[string]any, keys []string, matches map[strin
 	for _, field := range slices.Sorted(maps.Keys(matches)) {
 		key := keys[matches[field][0]]
 		text, isText := kvText(field, data[key])
-		cells[field] = cell{text: text, where: "key " + key}
+		cells[field] = cell{text: text, columnOrKey: "key " + key}
 
 		isUsed := field != fieldName || r.options.usesTitle()
 		if !isText && isUsed {

@@ -35,7 +35,7 @@ func (kv fakeKV) ListSecrets(context.Context, string) (*api.Secret, error) {
 }
 
 // readKV reads kv after adding a good secret named z, and returns the other users.
-func readKV(t *testing.T, kv fakeKV) Source {
+func readKV(t *testing.T, kv fakeKV) ParsedSource {
 	t.Helper()
 	kv["z"] = `{"username": "Z", "password": "1"}`
 	source, err := ReadKV(t.Context(), kv, "kv", options(), func(int, int, string) {})
@@ -43,7 +43,7 @@ func readKV(t *testing.T, kv fakeKV) Source {
 		t.Fatal(err)
 	}
 	last := len(source.Users) - 1
-	equal(t, logins(Source{Users: source.Users[last:]}, "username"), "Z")
+	equal(t, logins(ParsedSource{Users: source.Users[last:]}, "username"), "Z")
 	source.Users = source.Users[:last]
 	return source
 }

@@ -67,7 +67,7 @@ func hasNonLatinLetters(text string) bool {
 // titleToName converts a name as people write it, such as "GL Zürich", to GL-Zurich.
 func titleToName(text string) string {
 	words := slices.DeleteFunc(strings.Fields(withoutAccents(text)), func(word string) bool { return foldLabel(word) == "" })
-	// A single word with punctuation is probably a misplaced password. Leave it unchanged, so that checkTitle rejects it.
+	// A single word with punctuation is probably a misplaced password. Leave it unchanged, so that checkTitleYieldsName rejects it.
 	if len(words) > 1 {
 		for i, word := range words {
 			words[i] = slug(word)
@@ -76,8 +76,8 @@ func titleToName(text string) string {
 	return strings.Join(words, "-")
 }
 
-// checkTitle returns text unchanged, or an error if titleToName cannot make a name of it.
-func checkTitle(text string) (string, error) {
+// checkTitleYieldsName returns text unchanged, or an error if titleToName cannot make a name of it.
+func checkTitleYieldsName(text string) (string, error) {
 	if !engine.ValidName(titleToName(transliterate(text))) {
 		return "", errTitle
 	}
@@ -111,7 +111,7 @@ func (o Options) setName(u *User, path string) {
 	}
 	u.parts = partsWith(transliterate)
 	u.values[fieldName] = secret.New(u.parts.expand(o.NameTemplate))
-	u.untransliteratedName = secret.New(partsWith(withoutAccents).expand(o.NameTemplate))
+	u.legacyIntegrationName = secret.New(partsWith(withoutAccents).expand(o.NameTemplate))
 
 	hasPath := slug(transliterate(path)) != ""
 	switch {
@@ -134,21 +134,21 @@ func (o Options) setName(u *User, path string) {
 
 // A nameAllocator gives each name to the first new user that claims it. Users that are refused or already stored claim none.
 type nameAllocator struct {
-	users             []User
-	claimantsByName   map[string]string // the row or KV path of the user that claimed each name, by name in lower case
-	userCountsByName  map[string]int    // the number of users that want a name, by name in lower case
-	storedNames       map[string]string // the names of the stored integrations, by name in lower case
-	missingFromSource map[string]bool   // for each stored integration, whether its user is missing from the source
-	uniqueNameAdvice  func() string     // how to make the names unique
+	users                  []User
+	claimantsByName        map[string]string // the row or KV path of the user that claimed each name, by name in lower case
+	userCountsByName       map[string]int    // the number of users that want a name, by name in lower case
+	storedNamesByLowercase map[string]string // the names of the stored integrations, by name in lower case
+	missingFromSource      map[string]bool   // for each stored integration, whether its user is missing from the source
+	uniqueNameAdvice       func() string     // how to make the names unique
 }
 
 func newNameAllocator(mount estate.Mount, users []User) *nameAllocator {
 	l := &nameAllocator{
-		users:             users,
-		claimantsByName:   map[string]string{},
-		userCountsByName:  map[string]int{},
-		storedNames:       map[string]string{},
-		missingFromSource: map[string]bool{},
+		users:                  users,
+		claimantsByName:        map[string]string{},
+		userCountsByName:       map[string]int{},
+		storedNamesByLowercase: map[string]string{},
+		missingFromSource:      map[string]bool{},
 	}
 
 	l.uniqueNameAdvice = sync.OnceValue(l.adviseTemplate)
@@ -161,7 +161,7 @@ func newNameAllocator(mount estate.Mount, users []User) *nameAllocator {
 	}
 
 	for _, status := range mount.Statuses {
-		l.storedNames[strings.ToLower(status.Name)] = status.Name
+		l.storedNamesByLowercase[strings.ToLower(status.Name)] = status.Name
 		l.missingFromSource[status.Name] = !inSource[account.IDOf(status.Username, status.ServerURL)]
 	}
 	return l
@@ -176,12 +176,12 @@ func (l *nameAllocator) claim(u User) error {
 		return u.errorf(fieldURL, "is not among the mount's allowed_hosts: if it is a pod, ask an administrator to write the whole list with it")
 	case u.nameErr != nil:
 		return u.nameErr
-	case exists, l.missingFromSource[u.untransliteratedName.Reveal()]:
+	case exists, l.missingFromSource[u.legacyIntegrationName.Reveal()]:
 		// The name without transliteration counts too. An older agent may have imported this row under that name, and the integration's
 		// user or pod may have been replaced since.
 		return l.errTaken(u)
-	case l.storedNames[key] != "":
-		return u.errorf(fieldName, "differs only in letter case from that of the integration %s: %s", l.storedNames[key], l.uniqueNameAdvice())
+	case l.storedNamesByLowercase[key] != "":
+		return u.errorf(fieldName, "differs only in letter case from that of the integration %s: %s", l.storedNamesByLowercase[key], l.uniqueNameAdvice())
 	case l.claimantsByName[key] != "":
 		return u.errorf(fieldName, "is a duplicate of %s: %s", l.claimantsByName[key], l.uniqueNameAdvice())
 	}
@@ -216,7 +216,7 @@ func (l *nameAllocator) adviseTemplate() string {
 				return false
 			}
 			name := strings.ToLower(u.parts.expand(template))
-			taken := seen[name] || l.missingFromSource[l.storedNames[name]] || hasNonLatinLetters(u.get(fieldUsername))
+			taken := seen[name] || l.missingFromSource[l.storedNamesByLowercase[name]] || hasNonLatinLetters(u.get(fieldUsername))
 			seen[name] = true
 			return taken
 		})

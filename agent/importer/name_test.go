@@ -9,7 +9,7 @@ import (
 )
 
 // claims returns the name that each user gets in a mount with the given integrations, or the error.
-func claims(source Source, stored ...estate.Status) (names []string) {
+func claims(source ParsedSource, stored ...estate.Status) (names []string) {
 	list := newNameAllocator(estate.Mount{Statuses: stored}, source.Users)
 	for _, u := range source.Users {
 		err := u.Err

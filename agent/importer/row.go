@@ -22,7 +22,7 @@ func (s *sheet) readUser(o Options, where string, cells []string) User {
 	// those rows.
 	for i, text := range cells[:min(len(cells), len(s.header))] {
 		if !s.cellContainsRow(text, i) {
-			if s.fieldsByColumn[i] == "" && mentionsLogin(text) {
+			if s.fieldsByColumn[i] == "" && containsUsernameAndPassword(text) {
 				warnings = append(warnings, columnName(i)+" also seems to hold a login, which was not imported: if you need it, give it a row")
 			}
 			continue
@@ -58,17 +58,17 @@ func (s *sheet) readUser(o Options, where string, cells []string) User {
 func (s *sheet) newRecord(where string, cells []string) record {
 	r := record{where: where, fields: map[string]cell{}}
 	for field, columns := range s.columnsByField {
-		r.fields[field] = cell{s.value(cells, field), columnName(columns[0]), s.addressLikelihoods[columns[0]]}
+		r.fields[field] = cell{s.value(cells, field), columnName(columns[0]), s.siteURLLikelihoods[columns[0]]}
 	}
 
 	for i, text := range cells {
-		c := cell{text: text, addressLikelihood: addressPossible}
+		c := cell{text: text, siteURLLikelihood: addressPossible}
 		if i < len(s.header) {
-			c.addressLikelihood = s.addressLikelihoods[i]
+			c.siteURLLikelihood = s.siteURLLikelihoods[i]
 		}
-		mayBeAddress := c.addressLikelihood != addressRuledOut && text != "" && !s.format.isPlaceholder(text)
+		mayBeAddress := c.siteURLLikelihood != addressRuledOut && text != "" && !s.format.isPlaceholder(text)
 		if mayBeAddress && !slices.Contains(s.columnsByField[fieldURL], i) {
-			c.where = columnName(i)
+			c.columnOrKey = columnName(i)
 			r.otherAddressCells = append(r.otherAddressCells, c)
 		}
 	}
@@ -82,7 +82,7 @@ func (s *sheet) newRecord(where string, cells []string) record {
 
 	// A title in a password manager is free text, such as AP/AR. It is made a valid name, unless it may be a password or would lose letters.
 	if c := r.fields[fieldName]; s.format.isPasswordManager() && !input.ResemblesWeakPassword(c.text) && !hasNonLatinLetters(c.text) {
-		if _, err := checkTitle(c.text); err != nil {
+		if _, err := checkTitleYieldsName(c.text); err != nil {
 			c.text = slug(transliterate(c.text))
 			r.fields[fieldName] = c
 		}
@@ -212,7 +212,7 @@ func (s *sheet) findStrayLoginColumn(cells []string) int {
 		// rows, and its other columns hold identifiers that may resemble passwords.
 		isShifted := i > 0 && !s.format.isPasswordManager() && input.ResemblesPassword(text) && !strings.ContainsAny(text, " /") && hasText(cells[i-1])
 		isLabelled := isPasswordLabel(label) && input.ResemblesWeakPassword(text) && foldLabel(text) != foldLabel(label)
-		if isShifted || isLabelled || mentionsLogin(text) {
+		if isShifted || isLabelled || containsUsernameAndPassword(text) {
 			return i
 		}
 	}
@@ -227,14 +227,14 @@ var (
 	basicLogin = regexp.MustCompile(`://[^\s/:@]+:[^\s/@]+@|^Basic [A-Za-z0-9+/]{16,}=*$`)
 )
 
-// mentionsLogin reports whether free text, such as a secure note or a configuration file, gives a user name and a password.
-func mentionsLogin(text string) bool {
+// containsUsernameAndPassword reports whether free text, such as a secure note or a configuration file, gives a user name and a password.
+func containsUsernameAndPassword(text string) bool {
 	return (usernameInText.MatchString(text) && passwordInText.MatchString(text)) || basicLogin.MatchString(text)
 }
 
 var labelledPassword = regexp.MustCompile(`(?i)(?:pass(?:word|wd|wort)?|pwd)["']?[ \t]*[:=>][ \t]*(\S+)`)
 
-// mentionsPassword reports whether free text gives a password, as opposed to a remark such as "password: see Vault".
-func mentionsPassword(text string) bool {
+// revealsPassword reports whether free text gives a password, as opposed to a remark such as "password: see Vault".
+func revealsPassword(text string) bool {
 	return slices.ContainsFunc(labelledPassword.FindAllStringSubmatch(text, -1), func(m []string) bool { return input.ResemblesWeakPassword(m[1]) })
 }

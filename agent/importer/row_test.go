@@ -12,7 +12,7 @@ import (
 const fusion = "https://abcd.fa.us2.oraclecloud.com"
 
 // logins returns what an import would send to a host that the options allow, and the position and outcome of every other user.
-func logins(source Source, fields ...string) (rows []string) {
+func logins(source ParsedSource, fields ...string) (rows []string) {
 	for _, u := range source.Users {
 		switch {
 		case u.Err != nil:
@@ -20,7 +20,7 @@ func logins(source Source, fields ...string) (rows []string) {
 		case u.hostDisallowed:
 			rows = append(rows, u.Where+" not allowed")
 		default:
-			rows = append(rows, values(Source{Users: []User{u}}, fields...)...)
+			rows = append(rows, values(ParsedSource{Users: []User{u}}, fields...)...)
 		}
 	}
 	return rows
@@ -40,9 +40,9 @@ func TestPasswordManagerExportsNeedNoMapFlag(t *testing.T) {
 
 		for name, o := range map[string]Options{
 			"no flags":       {AllowedHosts: []string{"*.oraclecloud.com"}},
-			"set":            {AllowedHosts: []string{"*.oraclecloud.com"}, Set: map[string]string{"server_url": fusion}},
-			"any host":       {AllowedHosts: []string{"*"}, Set: map[string]string{"server_url": fusion}},
-			"ignored column": {Set: map[string]string{"server_url": fusion}, Map: map[string]string{"server_url": ""}},
+			"set":            {AllowedHosts: []string{"*.oraclecloud.com"}, DefaultsByField: map[string]string{"server_url": fusion}},
+			"any host":       {AllowedHosts: []string{"*"}, DefaultsByField: map[string]string{"server_url": fusion}},
+			"ignored column": {DefaultsByField: map[string]string{"server_url": fusion}, LabelsByField: map[string]string{"server_url": ""}},
 		} {
 			t.Run(filepath.Base(file)+"/"+name, func(t *testing.T) {
 				got := logins(read(t, string(text), o), "server_url", "username", "password")
@@ -60,7 +60,7 @@ func TestCyberArkInventoryNeedsSigner(t *testing.T) {
 	if _, err := ReadCSV(strings.NewReader(text), Options{}); err == nil || !strings.Contains(err.Error(), "--set signer=") {
 		t.Errorf("got %v, want advice to set a signer", err)
 	}
-	equal(t, logins(read(t, text, Options{Set: map[string]string{"signer": "s"}}), "server_url", "username"), pod+" INT_GL")
+	equal(t, logins(read(t, text, Options{DefaultsByField: map[string]string{"signer": "s"}}), "server_url", "username"), pod+" INT_GL")
 }
 
 func TestCyberArkPortBelongsToAddress(t *testing.T) {
@@ -157,9 +157,9 @@ func TestPodIsChosenAmongSeveralAddresses(t *testing.T) {
 		{other + "," + fusion, fusion, fusion, 0},
 		{"bank.example.com,bank.example.org", "", "row 2 not allowed", 0},
 	} {
-		o := Options{AllowedHosts: []string{"*.oraclecloud.com"}, Set: map[string]string{}}
+		o := Options{AllowedHosts: []string{"*.oraclecloud.com"}, DefaultsByField: map[string]string{}}
 		if c.set != "" {
-			o.Set["server_url"] = c.set
+			o.DefaultsByField["server_url"] = c.set
 		}
 
 		source := read(t, "login_uri,login_username,login_password\n\""+c.addresses+"\",A,1", o)

@@ -17,28 +17,28 @@ import (
 type storedAccount struct {
 	estate.Status
 
-	id            account.ID
-	passwordField string // the engine's field for the account's password
+	id               account.ID
+	passwordAPIField string // the engine's field for the account's password
 }
 
 // storedAccounts returns the standby of a pair, if there is one, and then the current account. Only a new password for the current account
 // increments credential_version, so in this order both passwords can be written with the same cas value.
 func storedAccounts(s estate.Status) []storedAccount {
-	current := storedAccount{Status: s, id: account.IDOf(s.Username, s.ServerURL), passwordField: fieldPassword}
+	current := storedAccount{Status: s, id: account.IDOf(s.Username, s.ServerURL), passwordAPIField: fieldPassword}
 	if s.Standby == nil {
 		return []storedAccount{current}
 	}
 	standby := storedAccount{
-		Status:        *s.Standby,
-		id:            account.IDOf(s.Standby.Username, s.ServerURL),
-		passwordField: fieldStandbyPassword,
+		Status:           *s.Standby,
+		id:               account.IDOf(s.Standby.Username, s.ServerURL),
+		passwordAPIField: fieldStandbyPassword,
 	}
 	return []storedAccount{standby, current}
 }
 
-// unusable reports whether the status shows that the account cannot log in to Oracle. Disabling an integration in Vault does not make its
+// cannotLogIn reports whether the status shows that the account cannot log in to Oracle. Disabling an integration in Vault does not make its
 // account unusable.
-func (a storedAccount) unusable() bool {
+func (a storedAccount) cannotLogIn() bool {
 	states := []account.State{account.StateUnresolved, account.StateLocked, account.StateMustChange, account.StateExpired, account.StateRejected}
 	return a.PasswordRefused || slices.Contains(states, a.State) || a.Reason == account.ReasonInactive
 }
@@ -58,8 +58,8 @@ func (u User) passwordField(id account.ID) string {
 func (t *target) replaceRefusedPasswords(ctx context.Context, u User, s estate.Status, dryRun bool) fleet.Result {
 	stored := storedAccounts(s)
 	if s.Access == account.AccessToken {
-		if stored[0].unusable() {
-			return fleet.Resultf(fleet.Failed, "is already stored without a password, but cannot log in: %s", s.Message).WithRepairCommand(s.Action)
+		if stored[0].cannotLogIn() {
+			return fleet.Resultf(fleet.Failed, "is already stored without a password, but cannot log in: %s", s.Message).WithDefaultRepairCommand(s.RepairCommand)
 		}
 		return fleet.Resultf(fleet.Unchanged, "is already stored without a password, and uses only tokens")
 	}
@@ -69,19 +69,19 @@ func (t *target) replaceRefusedPasswords(ctx context.Context, u User, s estate.S
 		switch field := u.passwordField(a.id); {
 		case a.PasswordRefused && field != "":
 			steps = append(steps, t.replacePassword(ctx, u, s, a, dryRun))
-		case a.unusable():
+		case a.cannotLogIn():
 			steps = append(steps, fleet.Resultf(fleet.Failed, "%s cannot log in, and no password was compared or taken: %s If the password changed, run %s",
-				a.Username, a.Message, t.patchCommand(s, a.passwordField+"=@FILE")).WithRepairCommand(a.Action))
+				a.Username, a.Message, t.patchCommand(s, a.passwordAPIField+"=@FILE")).WithDefaultRepairCommand(a.RepairCommand))
 		case field != "":
 			steps = append(steps, fleet.Resultf(fleet.Unchanged, "the password of %s was not compared: if it changed, run %s",
-				a.Username, t.patchCommand(s, a.passwordField+"=@FILE")))
+				a.Username, t.patchCommand(s, a.passwordAPIField+"=@FILE")))
 		}
 	}
 
 	// The source may name an account that the integration lacks.
 	for field, id := range u.accounts {
 		if !slices.ContainsFunc(stored, func(a storedAccount) bool { return a.id == id }) {
-			steps = append(steps, t.reportUnknownStandby(ctx, u, s, field))
+			steps = append(steps, t.standbyNotInPairResult(ctx, u, s, field))
 		}
 	}
 	return fleet.Combine(steps)
@@ -90,8 +90,8 @@ func (t *target) replaceRefusedPasswords(ctx context.Context, u User, s estate.S
 // replacePassword offers the source's password for an account whose stored password Oracle refuses. The engine decides whether to try it.
 func (t *target) replacePassword(ctx context.Context, u User, s estate.Status, a storedAccount, dryRun bool) fleet.Result {
 	field := u.passwordField(a.id)
-	body := engine.Fields{a.passwordField: u.values[field], "if_refused": true, "cas": s.CredentialVersion}
-	if set := u.get(fieldDate); set != "" && field == fieldPassword && a.passwordField == fieldPassword {
+	body := engine.Fields{a.passwordAPIField: u.values[field], "if_refused": true, "cas": s.CredentialVersion}
+	if set := u.get(fieldDate); set != "" && field == fieldPassword && a.passwordAPIField == fieldPassword {
 		body[fieldDate] = set
 	}
 
@@ -108,9 +108,9 @@ func (t *target) replacePassword(ctx context.Context, u User, s estate.Status, a
 	return result
 }
 
-// reportUnknownStandby returns the result for an account that the source lists, but the integration lacks. An import never adds such an
+// standbyNotInPairResult returns the result for an account that the source lists, but the integration lacks. An import never adds such an
 // account as the standby, because that could restore a pair that an operator has ended.
-func (t *target) reportUnknownStandby(ctx context.Context, u User, s estate.Status, field string) fleet.Result {
+func (t *target) standbyNotInPairResult(ctx context.Context, u User, s estate.Status, field string) fleet.Result {
 	var entry struct {
 		Standby string   `json:"standby_username"`
 		Former  []string `json:"former_usernames"`

@@ -34,7 +34,7 @@ type target struct {
 // Import creates an integration for each user that the mount lacks, and replaces stored passwords that Oracle refuses. With retryRefused,
 // it also tries passwords that Oracle refused before. The run function must return its results in task order.
 func Import(
-	ctx context.Context, e Engine, mount estate.Mount, source Source, retryRefused bool, run func(context.Context, []fleet.Task) []fleet.Result,
+	ctx context.Context, e Engine, mount estate.Mount, source ParsedSource, retryRefused bool, run func(context.Context, []fleet.Task) []fleet.Result,
 ) fleet.Report {
 	t := &target{
 		engine:        e,

@@ -63,9 +63,9 @@ func ReadText(r io.Reader) (text string, guessed bool, err error) {
 // maxColumns is the width of an Excel sheet.
 const maxColumns = 16384
 
-// A scanner splits text into rows. Unlike encoding/csv, it accepts a quote inside an unquoted password, and continues at the next
+// A csvScanner splits text into rows. Unlike encoding/csv, it accepts a quote inside an unquoted password, and continues at the next
 // line after a quote that is never closed.
-type scanner struct {
+type csvScanner struct {
 	unreadText           string // the remaining input
 	separator            string
 	spaceAfterSeparator  bool // a space follows each separator
@@ -73,8 +73,8 @@ type scanner struct {
 	row                  int  // number of the row last read, starting at 1
 }
 
-// next returns the cells of the next row, and the index of the first cell with unbalanced quotes, or -1 if there is none.
-func (s *scanner) next() (cells []string, broken int) {
+// nextRow returns the cells of the next row, and the index of the first cell with unbalanced quotes, or -1 if there is none.
+func (s *csvScanner) nextRow() (cells []string, broken int) {
 	s.row++
 	broken = -1
 	for more := true; more; {
@@ -113,7 +113,7 @@ func (s *scanner) next() (cells []string, broken int) {
 var unescape = strings.NewReplacer(`\\`, `\`, `\"`, `"`, `""`, `"`)
 
 // readQuotedCell reads the next cell if it is enclosed in quotes.
-func (s *scanner) readQuotedCell() (cell string, ok bool) {
+func (s *csvScanner) readQuotedCell() (cell string, ok bool) {
 	body, ok := strings.CutPrefix(strings.TrimLeft(s.unreadText, " "), `"`)
 	if !ok {
 		return "", false
@@ -147,9 +147,9 @@ func (s *scanner) readQuotedCell() (cell string, ok bool) {
 }
 
 // countBadQuoteRows returns the number of remaining rows with unbalanced quotes.
-func (s scanner) countBadQuoteRows() (count int) {
+func (s csvScanner) countBadQuoteRows() (count int) {
 	for s.unreadText != "" {
-		if _, broken := s.next(); broken >= 0 {
+		if _, broken := s.nextRow(); broken >= 0 {
 			count++
 		}
 	}
@@ -157,10 +157,10 @@ func (s scanner) countBadQuoteRows() (count int) {
 }
 
 // lastOddQuoteRow returns the number of the last row that has an odd number of quotes, or 0 if no remaining row has.
-func (s scanner) lastOddQuoteRow() (row int) {
+func (s csvScanner) lastOddQuoteRow() (row int) {
 	for s.unreadText != "" {
 		before := s.unreadText
-		s.next()
+		s.nextRow()
 		if s.countQuotes(before[:len(before)-len(s.unreadText)])%2 == 1 {
 			row = s.row
 		}
@@ -168,7 +168,7 @@ func (s scanner) lastOddQuoteRow() (row int) {
 	return row
 }
 
-func (s scanner) countQuotes(text string) int {
+func (s csvScanner) countQuotes(text string) int {
 	if s.usesBackslashEscapes {
 		text = keePassEscape.ReplaceAllString(text, "")
 	}

@@ -21,22 +21,22 @@ import (
 
 // Options describe how to read a source.
 type Options struct {
-	Set          map[string]string // default values, by field name
-	Map          map[string]string // the column or key to read each field from; "" means ignore the field
-	NameTemplate string            // template for names, or empty for {name}
-	DateOrder    string            // dmy, mdy or ymd, or empty to refuse ambiguous dates
-	Now          time.Time
+	DefaultsByField map[string]string // default values, by field name
+	LabelsByField   map[string]string // the column or key to read each field from; "" means ignore the field
+	NameTemplate    string            // template for names, or empty for {name}
+	DateOrder       string            // dmy, mdy or ymd, or empty to refuse ambiguous dates
+	Now             time.Time
 
 	AllowedHosts []string // the mount's allowed_hosts, if known; they decide between several addresses in one cell
 }
 
-// A Source is the content of a file or a KV folder.
-type Source struct {
+// A ParsedSource is the content of a file or a KV folder.
+type ParsedSource struct {
 	Users []User
 	Notes []string // messages about input that was skipped or guessed at
 }
 
-func (s *Source) noteIgnored(names []string) {
+func (s *ParsedSource) noteIgnored(names []string) {
 	s.Notes = append(s.Notes, fmt.Sprintf("ignored %s: to import one, add --map FIELD=LABEL", strings.Join(names, ", ")))
 }
 
@@ -56,10 +56,10 @@ type User struct {
 	otherSite           bool // the login was skipped because it belongs, or may belong, to another site
 	hostDisallowed      bool // the mount does not allow the server_url
 
-	parts                nameParts
-	nameSourceField      string       // the field that supplied the integration's name; empty if a KV path supplied it
-	untransliteratedName secret.Value // the name as older agents stored it, which did not spell letters such as ß in ASCII
-	nameErr              error        // why the user cannot be created under its name; it does not matter if the user is already stored
+	parts                 nameParts
+	nameSourceField       string       // the field that supplied the integration's name; empty if a KV path supplied it
+	legacyIntegrationName secret.Value // the name as older agents stored it, which did not spell letters such as ß in ASCII
+	nameErr               error        // why the user cannot be created under its name; it does not matter if the user is already stored
 }
 
 // A record is one CSV row or one KV secret.
@@ -72,8 +72,8 @@ type record struct {
 
 // A cell is a value with the name of its column or key.
 type cell struct {
-	text, where       string
-	addressLikelihood addressLikelihood
+	text, columnOrKey string
+	siteURLLikelihood siteURLLikelihood
 }
 
 // A skipError explains why a row or secret that looks like a login was deliberately left out. It is reported as skipped, not as failed.
@@ -115,7 +115,7 @@ func (o Options) newUser(r record) User {
 	u := User{Where: r.where, values: map[string]secret.Value{}, locationsByField: map[string]string{}}
 	u.Warnings = o.cleanCells(r.fields)
 
-	pod := o.setAddress(&u, r)
+	pod := o.narrowToOneAddress(&u, r)
 	o.parseFields(&u, r.fields)
 	u.Err = cmp.Or(u.Err, u.checkFields())
 
@@ -132,9 +132,9 @@ func (o Options) newUser(r record) User {
 	}
 	u.sourceLogins = sourceLoginsIn(r.fields, pod)
 
-	title := titleToName(transliterate(u.integrationName())) // kept for checkNameAndColumns, because setName overwrites the name field
+	title := titleToName(transliterate(u.integrationName())) // kept for flagBadNameOrColumns, because setName overwrites the name field
 	o.setName(&u, r.relativeKVPath)
-	u.checkNameAndColumns(title, trim(r.fields[fieldPassword].text))
+	u.flagBadNameOrColumns(title, trim(r.fields[fieldPassword].text))
 	return u
 }
 
@@ -152,9 +152,9 @@ func (o Options) cleanCells(cells map[string]cell) (warnings []string) {
 	}
 
 	for _, field := range []string{fieldOwner, fieldDescription} { // these show in status and in the auditor's export
-		if c := cells[field]; mentionsLogin(c.text) || mentionsPassword(c.text) {
+		if c := cells[field]; containsUsernameAndPassword(c.text) || revealsPassword(c.text) {
 			delete(cells, field)
-			warnings = append(warnings, c.where+" seems to hold a password, so it was not stored as "+field)
+			warnings = append(warnings, c.columnOrKey+" seems to hold a password, so it was not stored as "+field)
 		}
 	}
 	return warnings
@@ -175,9 +175,9 @@ func sourceLoginsIn(cells map[string]cell, pod string) (logins []sourceLogin) {
 	return logins
 }
 
-// checkNameAndColumns sets u.columnsSeemRight. If the user has no error yet, it also sets Err if the name is invalid or seems to be a
+// flagBadNameOrColumns sets u.columnsSeemRight. If the user has no error yet, it also sets Err if the name is invalid or seems to be a
 // misplaced password.
-func (u *User) checkNameAndColumns(title, password string) {
+func (u *User) flagBadNameOrColumns(title, password string) {
 	nameSource := u.get(u.nameSourceField)
 	if u.nameSourceField == fieldName {
 		nameSource = title
@@ -194,9 +194,9 @@ func (u *User) checkNameAndColumns(title, password string) {
 	}
 }
 
-// setAddress reduces the record's server_url to one address. It returns the host and port of that address, even if it is no valid
+// narrowToOneAddress reduces the record's server_url to one address. It returns the host and port of that address, even if it is no valid
 // server_url, or "" if the record has none.
-func (o Options) setAddress(u *User, r record) string {
+func (o Options) narrowToOneAddress(u *User, r record) string {
 	c := r.fields[fieldURL]
 	u.hasAddress = hasText(c.text)
 	if !u.hasAddress {
@@ -205,13 +205,13 @@ func (o Options) setAddress(u *User, r record) string {
 
 	address, ambiguous := o.chooseAddress(c)
 	if ambiguous {
-		u.Warnings = append(u.Warnings, c.where+" has several addresses, and the first allowed one is used: "+
+		u.Warnings = append(u.Warnings, c.columnOrKey+" has several addresses, and the first allowed one is used: "+
 			"choose another with --set server_url=ADDRESS")
 	}
 
 	c.text = address
 	r.fields[fieldURL] = c
-	found := findSites(address, max(c.addressLikelihood, addressCertain))
+	found := findSites(address, max(c.siteURLLikelihood, addressCertain))
 	if len(found) == 0 {
 		return ""
 	}
@@ -228,10 +228,10 @@ func (o Options) parseFields(u *User, cells map[string]cell) {
 			c.text = trim(c.text)
 		}
 
-		if common := trim(o.Set[f.name]); c.text == "" && common != "" {
+		if common := trim(o.DefaultsByField[f.name]); c.text == "" && common != "" {
 			c.text = common
 		} else if found {
-			u.locationsByField[f.name] = c.where
+			u.locationsByField[f.name] = c.columnOrKey
 		}
 
 		if c.text == "" {

@@ -148,9 +148,9 @@ func (s scrape) emitDirectory(mount, name string, directory estate.Directory) {
 // emitTokenMigration emits the metrics on signers and on the migration from passwords to tokens. It emits nothing for older engines, which do
 // not report this data.
 func (s scrape) emitTokenMigration(label string, mount estate.Mount) {
-	if mount.Access != nil {
+	if mount.IntegrationCountByAccess != nil {
 		for _, access := range account.AccessKinds() {
-			s.emitGauge(s.descs.integrationsByAccess, float64(mount.Access[access]), label, string(access))
+			s.emitGauge(s.descs.integrationsByAccess, float64(mount.IntegrationCountByAccess[access]), label, string(access))
 		}
 	}
 
@@ -186,7 +186,7 @@ func (s scrape) emitIntegration(mount, name string, status estate.Status) {
 
 	s.emitTimestamp(s.descs.expiry, status.Expiry, mount, name)
 	s.emitTimestamp(s.descs.secretExpiry, status.SecretExpiry, mount, name)
-	if status.MaxAgeUnenforced() {
+	if status.ExpiresByPolicyOnly() {
 		s.emitGauge(s.descs.maxAgeUnenforced, 1, mount, name)
 	}
 
@@ -200,12 +200,12 @@ func (s scrape) emitIntegration(mount, name string, status estate.Status) {
 		s.emitGauge(s.descs.rotationFailed, 1, mount, name)
 	}
 	if status.InPlannedChange(s.now) {
-		s.emitTimestamp(s.descs.plannedChange, status.StateSince, mount, name)
+		s.emitTimestamp(s.descs.plannedChangeSince, status.StateSince, mount, name)
 	}
 	if status.Access != account.AccessToken {
 		s.emitTimestamp(s.descs.passwordRead, status.Usage.LastRead, mount, name)
 	}
-	if status.NeedsPassword() {
+	if status.AppsMayNeedPassword() {
 		s.emitGauge(s.descs.needsPassword, 1, mount, name)
 	}
 
@@ -234,7 +234,7 @@ func (s scrape) emitTimestamp(f *family, at *time.Time, labelValues ...string) {
 }
 
 func (s scrape) emitGauge(f *family, value float64, labelValues ...string) {
-	s.into <- gauge{desc: f.desc, labels: s.pairs.of(f.labels, labelValues), value: s.values.of(value)}
+	s.into <- gaugeSample{desc: f.desc, labels: s.pairs.of(f.labels, labelValues), value: s.values.getOrCreate(value)}
 }
 
 func boolValue(is bool) float64 {

@@ -131,7 +131,7 @@ func TestScrapeHasEverySeries(t *testing.T) {
 	}
 
 	mount.Signers = []estate.Signer{signer("fin", account.SignerRefused, 2000), {Name: "new", State: account.SignerUnproven}}
-	mount.Access, mount.PasswordLoginDeadline = map[account.AccessKind]int{account.AccessBoth: 1}, unixTime(8)
+	mount.IntegrationCountByAccess, mount.PasswordLoginDeadline = map[account.AccessKind]int{account.AccessBoth: 1}, unixTime(8)
 
 	series := scrape(t, &fakeSource{
 		mounts: []estate.Mount{mount}, expiry: time.Unix(99, 0),
@@ -318,7 +318,7 @@ func TestMetricsPassPrometheusLint(t *testing.T) {
 			{
 				Path: "m", Revision: "r-1", Up: true, Statuses: []estate.Status{fullStatus("a")},
 				Directories: []estate.Directory{{Name: "d"}}, Signers: []estate.Signer{signer("fin", account.SignerOK, 900)},
-				Access: map[account.AccessKind]int{}, PasswordLoginDeadline: unixTime(9),
+				IntegrationCountByAccess: map[account.AccessKind]int{}, PasswordLoginDeadline: unixTime(9),
 			},
 		},
 		expiry:        time.Unix(9, 0),

@@ -8,19 +8,19 @@ import (
 	dto "github.com/prometheus/client_model/go"
 )
 
-// A gauge is one series of a scrape. Unlike the result of prometheus.NewConstMetric, it shares its label pairs and its value with other
+// A gaugeSample is one series of a scrape. Unlike the result of prometheus.NewConstMetric, it shares its label pairs and its value with other
 // series. The registry holds all series of a scrape at once, and copies of those parts would take most of their memory.
-type gauge struct {
+type gaugeSample struct {
 	desc   *prometheus.Desc
 	labels []*dto.LabelPair
 	value  *dto.Gauge
 }
 
 // Desc implements prometheus.Metric.
-func (g gauge) Desc() *prometheus.Desc { return g.desc }
+func (g gaugeSample) Desc() *prometheus.Desc { return g.desc }
 
 // Write implements prometheus.Metric.
-func (g gauge) Write(out *dto.Metric) error {
+func (g gaugeSample) Write(out *dto.Metric) error {
 	out.Label = g.labels
 	out.Gauge = g.value
 	return nil
@@ -47,8 +47,8 @@ func (p labelPairs) of(names, values []string) []*dto.LabelPair {
 // gaugeValues holds the values of one scrape, most of which are 0 or 1.
 type gaugeValues map[float64]*dto.Gauge
 
-// of returns the gauge with the given value, and creates it if necessary.
-func (v gaugeValues) of(value float64) *dto.Gauge {
+// getOrCreate returns the gauge with the given value, and creates it if necessary.
+func (v gaugeValues) getOrCreate(value float64) *dto.Gauge {
 	if v[value] == nil {
 		v[value] = &dto.Gauge{Value: new(value)}
 	}

@@ -18,7 +18,7 @@ func newFamily(name, help string, labels ...string) *family {
 type descs struct {
 	state, reason, expiry, lastCheck, lastSuccess, nextCheck, lastRotation, rotationDue, held, moduleAccessible, directoryState *family
 
-	severity, signerSeverity, maxAgeUnenforced, rotationFailed, plannedChange, directoryExpiring, directoryExpiry *family
+	severity, signerSeverity, maxAgeUnenforced, rotationFailed, plannedChangeSince, directoryExpiring, directoryExpiry *family
 
 	integrationsByAccess, passwordLoginDeadline, passwordRead, needsPassword, signerState, certificateExpiry, certificateWarnFrom, secretExpiry *family
 
@@ -49,7 +49,7 @@ func newDescs() descs {
 			"Time of the next scheduled rotation. No series without a rotation schedule.", "mount", "name"),
 		rotationFailed: newFamily("credential_rotation_failed",
 			"1 if the last rotation failed. No series otherwise.", "mount", "name"),
-		plannedChange: newFamily("credential_planned_change_since_timestamp_seconds",
+		plannedChangeSince: newFamily("credential_planned_change_since_timestamp_seconds",
 			"Time since which the integration has been disabled, while it is also paused, as during change-password. No series otherwise.", "mount", "name"),
 		directoryExpiring: newFamily("credential_directory_expiring",
 			"1 if the expiry of its directory's own password explains the integration's warning. No series otherwise.", "mount", "name"),
@@ -104,7 +104,7 @@ func newDescs() descs {
 func (d descs) all() []*family {
 	return []*family{
 		d.state, d.reason, d.expiry, d.lastCheck, d.lastSuccess, d.nextCheck, d.lastRotation, d.rotationDue, d.held, d.moduleAccessible, d.directoryState,
-		d.severity, d.signerSeverity, d.maxAgeUnenforced, d.rotationFailed, d.plannedChange, d.directoryExpiring, d.directoryExpiry,
+		d.severity, d.signerSeverity, d.maxAgeUnenforced, d.rotationFailed, d.plannedChangeSince, d.directoryExpiring, d.directoryExpiry,
 		d.integrationsByAccess, d.passwordLoginDeadline, d.passwordRead, d.needsPassword,
 		d.signerState, d.certificateExpiry, d.certificateWarnFrom, d.secretExpiry,
 		d.sweepLag, d.sourceUp, d.notifications, d.notificationsPending, d.notificationsPendingSince,

@@ -13,14 +13,14 @@ func NewProxyRequests() *prometheus.CounterVec {
 // A Proxy reports how many requests are queued, and how many URL paths it is blocking after a 401 from Oracle.
 type Proxy interface {
 	Waiting() int
-	HeldPaths() int
+	BlockedURLPathCount() int
 }
 
-// ProxyName identifies an integration by mount and name. The gauges of all proxies for that integration are added up.
-type ProxyName struct{ Mount, Name string }
+// ProxiedIntegration identifies an integration by mount and name. The gauges of all proxies for that integration are added up.
+type ProxiedIntegration struct{ Mount, Name string }
 
 // NewProxyGauges returns a collector for the state of proxies. The map must not change once it is registered.
-func NewProxyGauges(proxies map[ProxyName][]Proxy) prometheus.Collector {
+func NewProxyGauges(proxies map[ProxiedIntegration][]Proxy) prometheus.Collector {
 	labels := []string{"mount", "name"}
 	return proxyGauges{
 		proxies:         proxies,
@@ -30,7 +30,7 @@ func NewProxyGauges(proxies map[ProxyName][]Proxy) prometheus.Collector {
 }
 
 type proxyGauges struct {
-	proxies                    map[ProxyName][]Proxy
+	proxies                    map[ProxiedIntegration][]Proxy
 	waitingRequests, heldPaths *prometheus.Desc
 }
 
@@ -47,7 +47,7 @@ func (g proxyGauges) Collect(out chan<- prometheus.Metric) {
 		held := 0
 		for _, p := range proxies {
 			waiting += p.Waiting()
-			held += p.HeldPaths()
+			held += p.BlockedURLPathCount()
 		}
 		out <- prometheus.MustNewConstMetric(g.waitingRequests, prometheus.GaugeValue, float64(waiting), name.Mount, name.Name)
 		out <- prometheus.MustNewConstMetric(g.heldPaths, prometheus.GaugeValue, float64(held), name.Mount, name.Name)

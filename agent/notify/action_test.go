@@ -12,7 +12,7 @@ import (
 )
 
 func repairedBy(command string) func(*estate.Status) {
-	return func(s *estate.Status) { s.Action = strings.ReplaceAll(command, "NAME", s.Name) }
+	return func(s *estate.Status) { s.RepairCommand = strings.ReplaceAll(command, "NAME", s.Name) }
 }
 
 func TestNewActionIsNoNewProblem(t *testing.T) {
@@ -47,7 +47,7 @@ func TestExpiryReminderOffersRepairBeforeRotation(t *testing.T) {
 	t.Parallel()
 	pair := many(1, ok, 1, expires(start.Add(15*day)), func(s *estate.Status) {
 		s.Directory, s.LastRotation = "idm", new(start)
-		s.Severity, s.Reason, s.Action = "warning", "standby_trouble", "the repair"
+		s.Severity, s.Reason, s.RepairCommand = "warning", "standby_trouble", "the repair"
 	})
 	plan := newRestartingPlanner(t, defaultReceiver())
 	plan(1, 0, pair...)
@@ -72,10 +72,10 @@ func TestExpiryReminderHasCommandThatRenews(t *testing.T) {
 		"copies are in use":          {func(s *estate.Status) { s.Directory, s.LastRotation, s.AutoRotate = "idm", new(start), new(false) }, store},
 		"a rotation in time":         {func(s *estate.Status) { s.Expiry, s.NextRotation = new(start.Add(day)), new(start.Add(time.Hour)) }, ""},
 		"a rotation too late":        {func(s *estate.Status) { s.Directory, s.NextRotation = "idm", new(start.Add(40*day)) }, rotate},
-		"the engine has a say":       {func(s *estate.Status) { s.Reason, s.Action = account.ReasonExpiring, "the engine's" }, "the engine's"},
+		"the engine has a say":       {func(s *estate.Status) { s.Reason, s.RepairCommand = account.ReasonExpiring, "the engine's" }, "the engine's"},
 		"a pair with copies":         {func(s *estate.Status) { pair(s); s.Directory = "idm" }, rotate},
 		"a pair without a directory": {pair, byVault},
-		"only tokens are read":       {func(s *estate.Status) { s.Token = &estate.Token{} }, byVault},
+		"only tokens are read":       {func(s *estate.Status) { s.Token = &estate.TokenAccessStatus{} }, byVault},
 	} {
 		for _, n := range []int{1, 12} {
 			m := newRestartingPlanner(t, defaultReceiver())(1, 0, many(n, ok, 1, expires(start.Add(20*day)), row.change)...)[0]
@@ -95,16 +95,16 @@ func TestIncidentsOfSignersDirectoriesAndMountsHaveActions(t *testing.T) {
 	t.Parallel()
 	snapshot := withSigner(account.SignerRefused, 365*day)
 	mount := &snapshot.Mounts[0]
-	mount.Signers[0].Action = "the signer's"
+	mount.Signers[0].RepairCommand = "the signer's"
 	mount.Sweep.LagSeconds = 3600
 	mount.Directories = []estate.Directory{
-		{Mount: "m", Name: "a", State: account.DirectoryRejected, Action: "the directory's"},
+		{Mount: "m", Name: "a", State: account.DirectoryRejected, RepairCommand: "the directory's"},
 		{Mount: "m", Name: "b", State: account.DirectoryOK, RotationError: "rejected: no"},
 	}
 
 	var got []string
 	for _, incident := range notify.FindingsOf(snapshot, nil, start).Incidents {
-		got = append(got, incident.Action)
+		got = append(got, incident.RepairCommand)
 	}
 
 	if strings.Join(got, ", ") != "the directory's, vault write -f m/directories/b/rotate, the signer's, vault write -f m/sweep" {

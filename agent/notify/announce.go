@@ -15,8 +15,8 @@ func (p *planner) announce(i Incident) {
 	i.Text += p.earlierProblemNote(i)
 
 	before := p.sentLog.Entries[i.Key]
-	e := p.entryForAnnouncement(i, p.baseID(i))
-	e.OutageMembers = affectedKeysAfter(i, before)
+	e := p.entryForAnnouncement(i, p.messageIDPrefix(i))
+	e.OutageMembers = mergedOutageMembers(i, before)
 	e.AnnouncedMembers = keysOf(i.Members)
 	delete(e.SentAtByFingerprint, recentPodAdviceKey)
 	if i.HasPodAdvice {
@@ -24,18 +24,18 @@ func (p *planner) announce(i Incident) {
 	}
 	p.sentLog.Entries[i.Key] = e
 
-	m := messageOf(i, receiver.Trouble, e.ID, e.Thread, p.now)
+	m := messageOf(i, receiver.Trouble, e.OpeningMessageID, e.Thread, p.now)
 	m.ReplacedAlert = e.replacedAlert(before)
 	p.messages = append(p.messages, m)
 }
 
-// entryForAnnouncement returns the sent log entry for an incident that is being announced. Its ID begins with baseID.
+// entryForAnnouncement returns the sent log entry for an incident that is being announced. Its ID begins with messageIDPrefix.
 func (p *planner) entryForAnnouncement(i Incident, baseID string) SentIncident {
 	// The earlier entry's history carries over, so that a problem that comes and goes is recognized.
 	before := p.sentLog.Entries[i.Key]
 	fingerprint := i.fingerprint()
 	e := before.withFlapCounted(fingerprint, p.now).afterMessageSent(fingerprint, p.now).withFailedRepairReported(i).withNewID(baseID).afterReopening()
-	if before.isCritical() && i.Severity != account.SeverityCritical {
+	if before.isOpenCriticalProblem() && i.Severity != account.SeverityCritical {
 		e = e.afterMessageSent(recentEasedKey, p.now) // starts the cooldown for the next such drop in severity
 	}
 
@@ -45,7 +45,7 @@ func (p *planner) entryForAnnouncement(i Incident, baseID string) SentIncident {
 	if before.isExpiryReminder() && !aboutExpiry {
 		e.Thread = ""
 	}
-	e.Title, e.QuotedOracleText = e.titleAndQuotationAfter(before, i.Title, i.quotedOracleText(), i.Severity)
+	e.Title, e.QuotedOracleText = e.inheritedTitleAndQuote(before, i.Title, i.quotedOracleText(), i.Severity)
 
 	e.Fingerprint = fingerprint
 	e.State = i.State
@@ -53,9 +53,9 @@ func (p *planner) entryForAnnouncement(i Incident, baseID string) SentIncident {
 	e.Severity = i.Severity
 	e.Mount = i.Mount
 	e.Name = i.Name
-	e.URL = i.URL
+	e.ServerURL = i.ServerURL
 	e.About = i.About
-	e.LatestOnsetAt = cmp.Or(i.LatestOnsetAt, p.startOf(i))
+	e.LatestOnsetAt = cmp.Or(i.LatestOnsetAt, p.reasonBeganAt(i))
 	e.Since = i.Since
 	if e.Since.IsZero() {
 		e.Since = p.now
@@ -86,13 +86,13 @@ func (p *planner) remindOfIncident(i Incident) {
 // reminderID returns the ID of a reminder. Mail servers drop a message whose ID they know, so the ID contains the time, and not a count
 // that would start over if the sent log is lost. The time is rounded down to the repeat interval, so that two agents mostly agree.
 func (p *planner) reminderID(e SentIncident) string {
-	return fmt.Sprintf("%s/r%d", e.ID, p.now.Truncate(p.settings.RepeatInterval).Unix())
+	return fmt.Sprintf("%s/r%d", e.OpeningMessageID, p.now.Truncate(p.settings.RepeatInterval).Unix())
 }
 
-// baseID returns the prefix of an incident's message IDs. For an integration, the prefix contains the sequence number of the engine's
+// messageIDPrefix returns the prefix of an incident's message IDs. For an integration, the prefix contains the sequence number of the engine's
 // event, so that two agents give the same incident the same ID. The prefix also contains the incident's start time, because sequence
 // numbers start over when an integration is deleted and created again.
-func (p *planner) baseID(i Incident) string {
+func (p *planner) messageIDPrefix(i Incident) string {
 	// If a critical expiry reminder has replaced the announcement of this event, the event's ID is already used. The ID is then built from
 	// the current time instead.
 	before := p.sentLog.Entries[i.Key]
@@ -100,39 +100,39 @@ func (p *planner) baseID(i Incident) string {
 	mayRepeatEvent := afterCriticalReminder && i.Severity != account.SeverityCritical
 
 	switch {
-	case i.EventSequence == "", mayRepeatEvent:
+	case i.LastEventSeq == "", mayRepeatEvent:
 		return fmt.Sprintf("%s/%d", i.Key, p.now.Unix())
 	case i.Since.IsZero():
-		return strings.Join([]string{i.Mount, i.Name, i.EventSequence}, "/")
+		return strings.Join([]string{i.Mount, i.Name, i.LastEventSeq}, "/")
 	}
-	return fmt.Sprintf("%s/%s/%s/%d", i.Mount, i.Name, i.EventSequence, i.Since.Unix())
+	return fmt.Sprintf("%s/%s/%s/%d", i.Mount, i.Name, i.LastEventSeq, i.Since.Unix())
 }
 
 // messageOf returns a message about an incident. It lists at most receiver.MaxMembers members, and counts all.
-func messageOf(i Incident, kind receiver.Kind, id, thread string, now time.Time) receiver.Message {
+func messageOf(i Incident, kind receiver.MessageKind, id, thread string, now time.Time) receiver.Message {
 	m := receiver.Message{
-		ID:              id,
-		Thread:          thread,
-		ProblemKey:      i.Key,
-		Kind:            kind,
-		Severity:        i.Severity,
-		Title:           i.Title,
-		OracleQuote:     i.quotedOracleText(),
-		Text:            i.Text,
-		RepairCommand:   i.Action,
-		Time:            now,
-		Since:           i.Since,
-		Mount:           i.Mount,
-		Name:            i.Name,
-		State:           i.State,
-		Reason:          i.Reason,
-		ServerURL:       i.URL,
-		IntegrationInfo: i.About,
-		Expiry:          i.Expiry,
-		ExpiryMisleads:  i.ExpiryMisleads,
-		ExpiryAssumed:   i.ExpiryAssumed,
-		GroupMembers:    listedMembers(i.Members),
-		MemberCount:     len(i.Members),
+		ID:                   id,
+		Thread:               thread,
+		ProblemKey:           i.Key,
+		Kind:                 kind,
+		Severity:             i.Severity,
+		Title:                i.Title,
+		OracleQuote:          i.quotedOracleText(),
+		Text:                 i.Text,
+		RepairCommand:        i.RepairCommand,
+		Time:                 now,
+		Since:                i.Since,
+		Mount:                i.Mount,
+		Name:                 i.Name,
+		State:                i.State,
+		Reason:               i.Reason,
+		ServerURL:            i.ServerURL,
+		IntegrationInfo:      i.About,
+		Expiry:               i.Expiry,
+		HideExpiry:           i.HideExpiry,
+		ExpiryFromAssumedAge: i.ExpiryFromAssumedAge,
+		GroupMembers:         listedMembers(i.Members),
+		MemberCount:          len(i.Members),
 	}
 	if m.Since.IsZero() {
 		m.Since = now

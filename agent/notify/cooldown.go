@@ -75,10 +75,10 @@ func (e SentIncident) inCooldownFor(i Incident, now time.Time) bool {
 	repeated := e.sentWithin(cooldown, i.fingerprint(), now)
 
 	switch {
-	case critical && !e.isCritical():
+	case critical && !e.isOpenCriticalProblem():
 		// The start of a critical problem never waits.
 		return false
-	case !critical && e.isCritical():
+	case !critical && e.isOpenCriticalProblem():
 		// A drop from critical to a lower severity waits if the last such drop was recent, or if the problem keeps coming back.
 		return e.sentWithin(Cooldown, recentEasedKey, now) || (e.flapping() && repeated)
 	}

@@ -31,7 +31,7 @@ func (f *Findings) addDeadline(mount estate.Mount, now time.Time) {
 	}
 
 	end := *mount.PasswordLoginDeadline
-	f.Deadlines[mount.Path] = end
+	f.PasswordEndDateByMount[mount.Path] = end
 	begins := end.Add(-estate.DeadlineWarningPeriod)
 	if now.Before(begins) || !now.Before(end) {
 		return
@@ -39,9 +39,9 @@ func (f *Findings) addDeadline(mount estate.Mount, now time.Time) {
 
 	var members []Member
 	for _, s := range mount.Statuses {
-		if s.NeedsPassword() {
+		if s.AppsMayNeedPassword() {
 			members = append(members, Member{
-				Key: keyOf("integration", s.Mount, s.Name),
+				IncidentKey: keyOf("integration", s.Mount, s.Name),
 				GroupMember: receiver.GroupMember{
 					Name:            s.Name,
 					State:           string(s.State),
@@ -80,19 +80,19 @@ func (i Incident) withDeadlineMembers(members []Member) Incident {
 
 // narrowDeadlines leaves in the incident of each deadline only the members in the scope, and removes one that has none. It modifies
 // incidents.
-func narrowDeadlines(incidents []Incident, s scope) []Incident {
+func narrowDeadlines(incidents []Incident, s receiverScope) []Incident {
 	for n, i := range incidents {
 		if i.State == StatePasswordsEnding {
-			incidents[n] = i.withDeadlineMembers(filter(i.Members, func(m *Member) bool { return s[m.Key] }))
+			incidents[n] = i.withDeadlineMembers(filter(i.Members, func(m *Member) bool { return s[m.IncidentKey] }))
 		}
 	}
 	return slices.DeleteFunc(incidents, func(i Incident) bool { return i.State == StatePasswordsEnding && len(i.Members) == 0 })
 }
 
-// deadlineOutcome returns the outcome and the text of the message that ends a deadline incident. The outcome is "" if the incident ends
+// deadlineCloseReason returns the outcome and the text of the message that ends a deadline incident. The outcome is "" if the incident ends
 // because no integration needs a password any more.
-func (p *planner) deadlineOutcome(key string, e SentIncident) (receiver.CloseReason, string) {
-	end, isSet := p.findings.Deadlines[e.Mount]
+func (p *planner) deadlineCloseReason(key string, e SentIncident) (receiver.CloseReason, string) {
+	end, isSet := p.findings.PasswordEndDateByMount[e.Mount]
 	switch {
 	case !isSet:
 		return receiver.Closed, "The date was changed: the mount has no deadline for tokens any more."
@@ -101,7 +101,7 @@ func (p *planner) deadlineOutcome(key string, e SentIncident) (receiver.CloseRea
 	case !p.now.Before(end):
 		return receiver.Closed, "The deadline for tokens has come, and some integrations may still need their passwords. " +
 			"If Oracle rejects one, a separate notification says so."
-	case p.findings.scope != nil:
+	case p.findings.receiverScope != nil:
 		return "", "No integration that this receiver's match selects needs a password any more." + unusedPasswordCaveat
 	}
 	return "", "No integration needs a password any more." + unusedPasswordCaveat

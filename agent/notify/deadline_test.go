@@ -177,7 +177,7 @@ func TestReminderAdvisesNoNewPasswordIfLoginsMayHaveEnded(t *testing.T) {
 	const action = "vault write m/reconcile/gl action=release"
 	gl := integration("gl", rejected, 1, func(s *estate.Status) {
 		s.PasswordLoginsMaybeEnded = true
-		s.Action = action
+		s.RepairCommand = action
 		s.Expiry = new(start.Add(day / 2))
 		s.Directory = "domain"
 		s.Standby = &estate.Status{Username: "API_B"}
@@ -186,7 +186,7 @@ func TestReminderAdvisesNoNewPasswordIfLoginsMayHaveEnded(t *testing.T) {
 
 	reminders := notify.FindingsOf(snapshotOf(gl), nil, start).Expiries
 
-	if len(reminders) != 1 || reminders[0].Action != action {
+	if len(reminders) != 1 || reminders[0].RepairCommand != action {
 		t.Errorf("got the reminders %+v, want one with the action of the status", reminders)
 	}
 }

@@ -27,7 +27,7 @@ func (n *Notifier) Run(ctx context.Context) {
 	}()
 
 	// Each iteration serves one list of receivers, until a reload replaces the list.
-	running := map[string]delivery{}
+	running := map[string]deliveryWorker{}
 	for ctx.Err() == nil {
 		n.mu.Lock()
 		set := n.receiverSet
@@ -44,8 +44,8 @@ func (n *Notifier) Run(ctx context.Context) {
 	waitForWake(context.WithoutCancel(ctx), writerEnded, storeTimeout)
 }
 
-// delivery is the goroutine that sends the pending messages of one receiver.
-type delivery struct {
+// deliveryWorker is the goroutine that sends the pending messages of one receiver.
+type deliveryWorker struct {
 	settings config.Receiver
 	stop     context.CancelFunc
 	ended    chan struct{}
@@ -53,7 +53,7 @@ type delivery struct {
 
 // changeDeliveries stops and starts delivery goroutines to match the receivers in set. The goroutine of an unchanged receiver keeps
 // running. Restarting it could send the current message twice, and would lose any delay that the receiver requested with Retry-After.
-func (n *Notifier) changeDeliveries(ctx context.Context, running map[string]delivery, set *receiverSet) {
+func (n *Notifier) changeDeliveries(ctx context.Context, running map[string]deliveryWorker, set *receiverSet) {
 	unchanged := map[string]bool{}
 	for _, to := range set.receivers {
 		name := to.Settings.Name
@@ -82,9 +82,9 @@ func (n *Notifier) changeDeliveries(ctx context.Context, running map[string]deli
 }
 
 // startDelivery starts the goroutine of one receiver.
-func (n *Notifier) startDelivery(ctx context.Context, to Destination, wake <-chan struct{}) delivery {
+func (n *Notifier) startDelivery(ctx context.Context, to Destination, wake <-chan struct{}) deliveryWorker {
 	ctx, stop := context.WithCancel(ctx)
-	d := delivery{settings: to.Settings, stop: stop, ended: make(chan struct{})}
+	d := deliveryWorker{settings: to.Settings, stop: stop, ended: make(chan struct{})}
 	go func() {
 		defer close(d.ended)
 		defer stop()
@@ -115,9 +115,9 @@ func (n *Notifier) planLoop(ctx context.Context, set *receiverSet) {
 func (n *Notifier) deliveryLoop(ctx context.Context, to Destination, wake <-chan struct{}) {
 	name := to.Settings.Name
 	var q retryState
-	var probes probeSchedule
-	probes.to, _ = to.Receiver.(receiver.Prober)
-	refreshes := newRefreshState(to, clock.Monotonic())
+	var probes receiverProbeSchedule
+	probes.prober, _ = to.Receiver.(receiver.Prober)
+	refreshes := newIncidentResendState(to, clock.Monotonic())
 
 	for ctx.Err() == nil {
 		now := clock.Monotonic()
@@ -132,8 +132,8 @@ func (n *Notifier) deliveryLoop(ctx context.Context, to Destination, wake <-chan
 			q = n.runProbe(ctx, name, &probes, q)
 		case found:
 			q = n.deliverMessage(ctx, to, m, q)
-		case refreshes.due(now):
-			n.refresh(ctx, &refreshes, pending) // only one batch, so that new messages need not wait long
+		case refreshes.isRoundDue(now):
+			n.resendOpenAlerts(ctx, &refreshes, pending) // only one batch, so that new messages need not wait long
 		default:
 			wait = probes.capWaitAtNextProbe(wait, now)
 			wait = refreshes.capWaitAtNextRound(wait, now)

@@ -54,7 +54,7 @@ func (d Dir) Write(data []byte) error {
 		return err
 	}
 
-	err = writeSynced(temp, data)
+	err = writeSyncAndClose(temp, data)
 	if err == nil {
 		err = os.Rename(temp.Name(), d.path(fileName))
 	}
@@ -121,8 +121,8 @@ func (d Dir) sync() error {
 	return errors.Join(folder.Sync(), folder.Close())
 }
 
-// writeSynced writes and syncs data. It always closes the file.
-func writeSynced(file *os.File, data []byte) error {
+// writeSyncAndClose writes and syncs data. It always closes the file.
+func writeSyncAndClose(file *os.File, data []byte) error {
 	_, err := file.Write(data)
 	if err == nil {
 		err = file.Sync()

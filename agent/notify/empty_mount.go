@@ -26,7 +26,7 @@ func (p *planner) emptiedMountIncidents() (incidents []Incident) {
 // mountsEverPopulated returns the next value of SentLog.MountsEverPopulated, which forgets the mounts that are no longer configured.
 func (p *planner) mountsEverPopulated() (populated map[string]bool) {
 	for mount := range p.findings.ConfiguredMounts {
-		hasIntegrations := !p.findings.UnreadMounts[mount] && !p.findings.EmptyMounts[mount]
+		hasIntegrations := !p.findings.NeverReadMounts[mount] && !p.findings.EmptyMounts[mount]
 		if !hasIntegrations && !p.sentLog.MountsEverPopulated[mount] {
 			continue
 		}

@@ -39,7 +39,7 @@ func (p *planner) remindOfExpiries() {
 
 		// The reminder is recorded even if today's alert makes it redundant. Otherwise it would be sent a day later, instead of being skipped.
 		p.recordReminder(password, password.ThresholdDays)
-		if password.Severity == account.SeverityCritical || !p.announcedToday(password.Key) {
+		if password.Severity == account.SeverityCritical || !p.alertedInLast24Hours(password.Key) {
 			due = append(due, password)
 		}
 	}
@@ -48,7 +48,7 @@ func (p *planner) remindOfExpiries() {
 		p.remindByDate(due)
 		return
 	}
-	for _, batch := range batches(due, ExpiringPassword.groupKey) {
+	for _, batch := range splitIntoMessageBatches(due, ExpiringPassword.groupKey) {
 		p.remindOfBatch(batch)
 	}
 }
@@ -74,7 +74,7 @@ func (p *planner) remindOfBatch(passwords []ExpiringPassword) {
 
 // groupKey returns the key of the passwords that can share a reminder with e.
 func (e ExpiringPassword) groupKey() string {
-	return fmt.Sprintln(e.Mount, estate.PodOf(e.URL), e.expiryDate(), e.ThresholdDays, e.ExpiresByPolicyOnly)
+	return fmt.Sprintln(e.Mount, estate.PodOf(e.ServerURL), e.expiryDate(), e.ThresholdDays, e.ExpiresByPolicyOnly)
 }
 
 // needsExpiryReminder reports whether a reminder of the password's expiry is due for this receiver.
@@ -93,7 +93,7 @@ func (p *planner) needsExpiryReminder(password ExpiringPassword, hasCriticalAler
 func (p *planner) criticalAlerts() map[string]bool {
 	alerted := map[string]bool{}
 	for key, e := range p.sentLog.Entries {
-		if e.isCritical() || e.isCriticalExpiryReminder() {
+		if e.isOpenCriticalProblem() || e.isCriticalExpiryReminder() {
 			alerted[key] = true
 		}
 		if e.isCriticalExpiryReminder() {
@@ -113,17 +113,17 @@ func (p *planner) expiryReminderWaits(due ExpiringPassword) bool {
 	if i := p.current[due.Key]; i.Severity == account.SeverityCritical && i.Reason != expiring {
 		return true
 	}
-	if e := p.sentLog.Entries[due.Key]; e.isCritical() && e.Reason != expiring {
+	if e := p.sentLog.Entries[due.Key]; e.isOpenCriticalProblem() && e.Reason != expiring {
 		return true
 	}
 
 	// The reminder also waits while the pod is unreachable or the signer is failing, except in the last days before the expiry.
-	return p.findings.InconclusiveKeys[due.Key] && due.ThresholdDays > estate.UrgentDays
+	return p.findings.IncidentKeysToKeepOpen[due.Key] && due.ThresholdDays > estate.UrgentDays
 }
 
-// announcedToday reports whether the integration got its own alert in the last 24 hours. Such an alert already shows the expiry
+// alertedInLast24Hours reports whether the integration got its own alert in the last 24 hours. Such an alert already shows the expiry
 // date, so a reminder that is only a warning would be redundant.
-func (p *planner) announcedToday(key string) bool {
+func (p *planner) alertedInLast24Hours(key string) bool {
 	e, known := p.sentLog.Entries[key]
 	return known && e.hasOwnAlert() && e.Group == "" && !e.isExpiryReminder() && elapsed(e.ChangeSentAt, p.now) < account.Day
 }
@@ -139,7 +139,7 @@ func (p *planner) remindOfPassword(due ExpiringPassword) {
 
 	// The reminder is recorded as an incident, which is resolved when the expiry date changes or passes.
 	hasOpenIncident := known && !e.Resolved && !e.isExpiryReminder()
-	moreSevere := m.Severity == account.SeverityCritical && !e.isCritical()
+	moreSevere := m.Severity == account.SeverityCritical && !e.isOpenCriticalProblem()
 	if !hasOpenIncident || moreSevere {
 		p.announceExpiryReminder(m, due.expiryDate(), nil)
 		return
@@ -162,23 +162,23 @@ func (p *planner) expiryReminderOf(due ExpiringPassword) receiver.Message {
 	}
 
 	m := receiver.Message{
-		ID:              fmt.Sprintf("%s/%s/expiry/%s/%d", due.Mount, due.Name, due.expiryDate(), due.ThresholdDays),
-		ProblemKey:      due.Key,
-		Kind:            receiver.Expiry,
-		Severity:        due.Severity,
-		State:           StateExpiry,
-		Title:           fmt.Sprintf("%s: password %s %s", due.Name, verb, inDays(due.ThresholdDays)),
-		Text:            due.Text,
-		RepairCommand:   due.Action,
-		Time:            p.now,
-		Since:           p.now,
-		Mount:           due.Mount,
-		Name:            due.Name,
-		ServerURL:       due.URL,
-		Expiry:          &due.ExpiresAt,
-		ExpiryMisleads:  due.ExpiresByPolicyOnly,
-		ExpiryAssumed:   due.ExpiryAssumed,
-		IntegrationInfo: due.About,
+		ID:                   fmt.Sprintf("%s/%s/expiry/%s/%d", due.Mount, due.Name, due.expiryDate(), due.ThresholdDays),
+		ProblemKey:           due.Key,
+		Kind:                 receiver.Expiry,
+		Severity:             due.Severity,
+		State:                StateExpiry,
+		Title:                fmt.Sprintf("%s: password %s %s", due.Name, verb, inDays(due.ThresholdDays)),
+		Text:                 due.Text,
+		RepairCommand:        due.RepairCommand,
+		Time:                 p.now,
+		Since:                p.now,
+		Mount:                due.Mount,
+		Name:                 due.Name,
+		ServerURL:            due.ServerURL,
+		Expiry:               &due.ExpiresAt,
+		HideExpiry:           due.ExpiresByPolicyOnly,
+		ExpiryFromAssumedAge: due.ExpiryFromAssumedAge,
+		IntegrationInfo:      due.About,
 	}
 
 	// StateExpiry means that nothing else is wrong, so a current incident's state takes its place.
@@ -228,7 +228,7 @@ func (p *planner) announceGroupReminder(m receiver.Message, first ExpiringPasswo
 // groupReminderOf returns the reminder for a group of passwords, without an ID.
 func (p *planner) groupReminderOf(passwords []ExpiringPassword) receiver.Message {
 	first := passwords[0]
-	key := keyOf("expiry", first.Mount, estate.PodOf(first.URL), first.expiryDate())
+	key := keyOf("expiry", first.Mount, estate.PodOf(first.ServerURL), first.expiryDate())
 	verb := "expire"
 	if first.ExpiresByPolicyOnly {
 		key += "/max-age"
@@ -238,35 +238,35 @@ func (p *planner) groupReminderOf(passwords []ExpiringPassword) receiver.Message
 	var members []Member
 	for _, password := range passwords {
 		members = append(members, Member{
-			Key:  password.Key,
-			Text: password.Text,
+			IncidentKey: password.Key,
+			Text:        password.Text,
 			GroupMember: receiver.GroupMember{
 				Name:            password.Name,
-				State:           p.findings.States[password.Key],
-				RepairCommand:   password.Action,
+				State:           p.findings.StatesByKey[password.Key],
+				RepairCommand:   password.RepairCommand,
 				IntegrationInfo: password.About,
 			},
 		})
 	}
 
 	return receiver.Message{
-		ProblemKey:      key,
-		Kind:            receiver.Expiry,
-		Severity:        first.Severity,
-		State:           StateExpiry,
-		Title:           fmt.Sprintf("%s: %d passwords %s %s", estate.PodOf(first.URL), len(passwords), verb, inDays(first.ThresholdDays)),
-		Text:            sharedText("", members),
-		RepairCommand:   sharedAction(members),
-		Time:            p.now,
-		Since:           p.now,
-		Mount:           first.Mount,
-		ServerURL:       first.URL,
-		IntegrationInfo: sharedIntegrationInfo(members),
-		Expiry:          &first.ExpiresAt,
-		ExpiryMisleads:  first.ExpiresByPolicyOnly,
-		ExpiryAssumed:   slices.ContainsFunc(passwords, func(e ExpiringPassword) bool { return e.ExpiryAssumed }),
-		GroupMembers:    listedMembers(members),
-		MemberCount:     len(members),
+		ProblemKey:           key,
+		Kind:                 receiver.Expiry,
+		Severity:             first.Severity,
+		State:                StateExpiry,
+		Title:                fmt.Sprintf("%s: %d passwords %s %s", estate.PodOf(first.ServerURL), len(passwords), verb, inDays(first.ThresholdDays)),
+		Text:                 groupMessageText("", members),
+		RepairCommand:        sharedRepairCommand(members),
+		Time:                 p.now,
+		Since:                p.now,
+		Mount:                first.Mount,
+		ServerURL:            first.ServerURL,
+		IntegrationInfo:      sharedIntegrationInfo(members),
+		Expiry:               &first.ExpiresAt,
+		HideExpiry:           first.ExpiresByPolicyOnly,
+		ExpiryFromAssumedAge: slices.ContainsFunc(passwords, func(e ExpiringPassword) bool { return e.ExpiryFromAssumedAge }),
+		GroupMembers:         listedMembers(members),
+		MemberCount:          len(members),
 	}
 }
 
@@ -276,7 +276,7 @@ func (p *planner) announceExpiryReminder(m receiver.Message, day string, members
 	fingerprint := StateExpiry + "/" + day
 	e := before.afterMessageSent(fingerprint, p.now).withNewID(m.ID).afterReopening()
 	e.Thread = m.Thread
-	e.Title, e.QuotedOracleText = e.titleAndQuotationAfter(before, m.Title, m.OracleQuote, m.Severity)
+	e.Title, e.QuotedOracleText = e.inheritedTitleAndQuote(before, m.Title, m.OracleQuote, m.Severity)
 
 	e.Fingerprint = fingerprint
 	e.State = m.State
@@ -284,7 +284,7 @@ func (p *planner) announceExpiryReminder(m receiver.Message, day string, members
 	e.Severity = m.Severity
 	e.Mount = m.Mount
 	e.Name = m.Name
-	e.URL = m.ServerURL
+	e.ServerURL = m.ServerURL
 	e.About = m.IntegrationInfo
 	e.Since = p.now
 	e.Members = members
@@ -294,7 +294,7 @@ func (p *planner) announceExpiryReminder(m receiver.Message, day string, members
 	e.EndedAlerts = e.endedAlertsAfter(before, p.now)
 	p.sentLog.Entries[m.ProblemKey] = e
 
-	m.ID = e.ID
+	m.ID = e.OpeningMessageID
 	m.ReplacedAlert = e.replacedAlert(before)
 	p.messages = append(p.messages, m)
 }

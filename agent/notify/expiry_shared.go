@@ -25,7 +25,7 @@ func (p *planner) receiverIsReadByPeople() bool {
 
 // coveredByExpiryReminders reports whether i only warns of an expiry of which this receiver is reminded anyway.
 func (p *planner) coveredByExpiryReminders(i Incident) bool {
-	if !p.receiverIsReadByPeople() || i.Reason != string(account.ReasonExpiring) || !i.hasExpiryReminders() {
+	if !p.receiverIsReadByPeople() || i.Reason != string(account.ReasonExpiring) || !i.usesExpiryReminderDays() {
 		return false
 	}
 	password, _ := p.findings.expiringPassword(i.Key)
@@ -38,7 +38,7 @@ func (e ExpiringPassword) dateKey() string {
 	if e.OfDirectory {
 		return e.Key
 	}
-	return fmt.Sprintln(e.Mount, estate.PodOf(e.URL), e.expiryDate(), e.ExpiresByPolicyOnly)
+	return fmt.Sprintln(e.Mount, estate.PodOf(e.ServerURL), e.expiryDate(), e.ExpiresByPolicyOnly)
 }
 
 // remindByDate adds one reminder for each pod and expiry date of the due passwords. The reminder also lists the passwords of that pod and

@@ -125,7 +125,7 @@ func TestMaximumAgeIsNotCalledAnExpiry(t *testing.T) {
 			if m.Kind == receiver.Expiry && !strings.Contains(m.Title, "maximum age") {
 				t.Errorf("%d passwords: title of %s = %q, want it to name the maximum age", n, m.ID, m.Title)
 			}
-			if m.Expiry != nil && !m.ExpiryMisleads {
+			if m.Expiry != nil && !m.HideExpiry {
 				t.Errorf("%d passwords: %s has an expiry and ExpiryMisleads = false, want true", n, m.ID)
 			}
 		}
@@ -232,7 +232,7 @@ func TestCriticalRemindersJoinACriticalProblem(t *testing.T) {
 	for _, left := range []time.Duration{3 * day, day} {
 		reminder := expect(1, 4*day-left, integration("gl", rejected, 2, soon))
 		wantThread(t, refusal, reminder)
-		if m := reminder[0]; m.Kind != receiver.Expiry || m.ReplacedAlert != (receiver.AlertClass{}) {
+		if m := reminder[0]; m.Kind != receiver.Expiry || m.ReplacedAlert != (receiver.AlertKindAndSeverity{}) {
 			t.Errorf("with %s left: got %+v, want a reminder that ends no alert", left, m)
 		}
 		expect(0, 4*day-left+time.Hour, integration("gl", rejected, 2, soon))

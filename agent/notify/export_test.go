@@ -21,9 +21,9 @@ func (q retryState) After(id string, err error, now time.Time, draw float64) (re
 	return q.afterAttempt(id, err, now, draw)
 }
 
-// With exports Outbox.with.
+// With exports Outbox.withMessages.
 func (b Outbox) With(messages ...receiver.Message) (next Outbox, replaced, lost int) {
-	return b.with(messages)
+	return b.withMessages(messages)
 }
 
 // Decode exports decode.
@@ -38,8 +38,8 @@ func Load(disk Disk) (State, string) {
 	return state, warning
 }
 
-// WriteSynced exports writeSynced.
-func WriteSynced(file *os.File, data []byte) error { return writeSynced(file, data) }
+// WriteSynced exports writeSyncAndClose.
+func WriteSynced(file *os.File, data []byte) error { return writeSyncAndClose(file, data) }
 
 // AllIncidents returns the incidents that a receiver without a sent log is told of, sorted by key.
 func (f Findings) AllIncidents() []Incident {

@@ -32,7 +32,7 @@ func (e SentIncident) hasUnreportedFailedRepair(i Incident, now time.Time) bool 
 // the login instead of the current time, because Vault's clock may differ from the agent's.
 func (e SentIncident) withFailedRepairReported(i Incident) SentIncident {
 	_, found := e.SentAtByFingerprint[recentFailedReleaseKey]
-	if !i.Symptom.PasswordRefusedAt.IsZero() && (found || i.repairFailed() || i.Symptom.HasOneAttemptLeft) {
+	if !i.Symptom.PasswordRefusedAt.IsZero() && (found || i.repairFailed() || i.Symptom.NextFailedLoginLocks) {
 		recent := map[string]time.Time{}
 		maps.Copy(recent, e.SentAtByFingerprint)
 		recent[recentFailedReleaseKey] = i.Symptom.PasswordRefusedAt

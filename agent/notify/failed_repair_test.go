@@ -56,10 +56,10 @@ func TestEnginesOwnLoginIsAnnouncedOnlyAfterAResetWasAdvised(t *testing.T) {
 		s := newSite(t)
 		s.set(0, 1, rejected, func(status *estate.Status) {
 			status.PasswordRefused = true
-			status.AttemptsLeft = &attemptsLeft
+			status.AttemptsBeforeLockout = &attemptsLeft
 		}).sends(1)
 
-		s.statuses[0].AttemptsLeft = new(3)
+		s.statuses[0].AttemptsBeforeLockout = new(3)
 		s.statuses[0].LastCheck = new(start.Add(time.Hour))
 
 		s.at(60).sends(want)

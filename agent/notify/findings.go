@@ -36,18 +36,18 @@ func (d MountDownTimes) After(snapshot estate.Snapshot, now time.Time) MountDown
 // FindingsOf returns the incidents and upcoming expiries in snapshot. For an unreadable mount it uses the last known data.
 func FindingsOf(snapshot estate.Snapshot, down MountDownTimes, now time.Time) Findings {
 	f := Findings{
-		InconclusiveKeys:     map[string]bool{},
-		ExplainedByDirectory: map[string]bool{},
-		UnreadMounts:         map[string]bool{},
-		ConfiguredMounts:     map[string]bool{},
-		EmptyMounts:          map[string]bool{},
-		VerifiedAt:           map[string]time.Time{},
-		States:               map[string]string{},
-		PauseMessages:        map[string]string{},
-		PasswordDatesByKey:   map[string]PasswordDates{},
-		OnlyTokens:           map[string]bool{},
-		Namespaces:           map[string]string{},
-		Deadlines:            map[string]time.Time{},
+		IncidentKeysToKeepOpen: map[string]bool{},
+		ExplainedByDirectory:   map[string]bool{},
+		NeverReadMounts:        map[string]bool{},
+		ConfiguredMounts:       map[string]bool{},
+		EmptyMounts:            map[string]bool{},
+		VerifiedAt:             map[string]time.Time{},
+		StatesByKey:            map[string]string{},
+		PauseMessages:          map[string]string{},
+		PasswordDatesByKey:     map[string]PasswordDates{},
+		OnlyTokens:             map[string]bool{},
+		NamespaceByMount:       map[string]string{},
+		PasswordEndDateByMount: map[string]time.Time{},
 	}
 
 	for _, mount := range snapshot.Mounts {
@@ -61,7 +61,7 @@ func FindingsOf(snapshot estate.Snapshot, down MountDownTimes, now time.Time) Fi
 
 	slices.SortFunc(f.Incidents, byKey)
 	slices.SortFunc(f.Expiries, func(a, z ExpiringPassword) int { return strings.Compare(a.Key, z.Key) })
-	f.causeSharingIncidents = filter(f.Incidents, (*Incident).canShareCause)
+	f.possiblePodFaultIncidents = filter(f.Incidents, (*Incident).canShareCause)
 	return f
 }
 
@@ -69,7 +69,7 @@ func FindingsOf(snapshot estate.Snapshot, down MountDownTimes, now time.Time) Fi
 type failingByHost map[string][]Incident
 
 func (h failingByHost) add(i Incident) {
-	host := estate.PodOf(i.URL)
+	host := estate.PodOf(i.ServerURL)
 	h[host] = append(h[host], i)
 }
 
@@ -82,9 +82,9 @@ type mountFaults struct {
 // addMount adds the problems of a mount and of all its entries.
 func (f *Findings) addMount(mount estate.Mount, down MountDownTimes, now time.Time) {
 	f.ConfiguredMounts[mount.Path] = true
-	f.Namespaces[mount.Path] = mount.Namespace
+	f.NamespaceByMount[mount.Path] = mount.Namespace
 	if mount.Revision == "" {
-		f.UnreadMounts[mount.Path] = true
+		f.NeverReadMounts[mount.Path] = true
 	} else if len(mount.Statuses) == 0 {
 		f.EmptyMounts[mount.Path] = true
 	}
@@ -110,13 +110,13 @@ func (f *Findings) addMount(mount estate.Mount, down MountDownTimes, now time.Ti
 	}
 
 	for _, host := range sortedKeys(failing) {
-		f.addHost(mount.Path, host, failing[host])
+		f.addFailingHost(mount.Path, host, failing[host])
 	}
 }
 
 // addUnreadableMount adds an incident for a mount that is down, once it has been so for SourceDownAfter.
 func (f *Findings) addUnreadableMount(mount estate.Mount, down MountDownTimes, now time.Time) {
-	f.InconclusiveKeys[keyOf("sweep", mount.Path)] = true // it is unknown whether the checks are still late
+	f.IncidentKeysToKeepOpen[keyOf("sweep", mount.Path)] = true // it is unknown whether the checks are still late
 
 	since, known := down[mount.Path]
 	if !known || now.Sub(since) < SourceDownAfter {
@@ -143,24 +143,24 @@ func (f *Findings) addLateSweep(mount estate.Mount, now time.Time) {
 	}
 
 	text := fmt.Sprintf("A problem of applications may go unnoticed, because a check or rotation has been waiting for %s.", lag)
-	if mount.SweepFault != "" {
-		text += " The agent cannot start a sweep: " + mount.SweepFault
+	if mount.SweepStartFault != "" {
+		text += " The agent cannot start a sweep: " + mount.SweepStartFault
 	}
 
 	f.Incidents = append(f.Incidents, Incident{
-		Key:      keyOf("sweep", mount.Path),
-		State:    StateSweepLate,
-		Severity: account.SeverityWarning,
-		Mount:    mount.Path,
-		Title:    mount.Path + ": checks are late",
-		Since:    now.Add(-lag),
-		Text:     text,
-		Action:   shell.Mount(mount.Path).Write("sweep"),
+		Key:           keyOf("sweep", mount.Path),
+		State:         StateSweepLate,
+		Severity:      account.SeverityWarning,
+		Mount:         mount.Path,
+		Title:         mount.Path + ": checks are late",
+		Since:         now.Add(-lag),
+		Text:          text,
+		RepairCommand: shell.Mount(mount.Path).Write("sweep"),
 	})
 }
 
 // addStorageFailure adds one incident for a mount whose results cannot be stored. The engine records no event for that, so the incident has
-// no EventSequence.
+// no LastEventSeq.
 func (f *Findings) addStorageFailure(mount estate.Mount) {
 	first := slices.IndexFunc(mount.Statuses, func(s estate.Status) bool { return s.Reason == account.ReasonStorageFailing })
 	if first < 0 {
@@ -169,14 +169,14 @@ func (f *Findings) addStorageFailure(mount estate.Mount) {
 
 	status := mount.Statuses[first]
 	incident := Incident{
-		Key:      keyOf("storage", mount.Path),
-		State:    string(status.State),
-		Reason:   string(status.Reason),
-		Severity: status.Severity,
-		Mount:    mount.Path,
-		Title:    mount.Path + ": results cannot be stored",
-		Text:     status.Message,
-		Action:   status.Action,
+		Key:           keyOf("storage", mount.Path),
+		State:         string(status.State),
+		Reason:        string(status.Reason),
+		Severity:      status.Severity,
+		Mount:         mount.Path,
+		Title:         mount.Path + ": results cannot be stored",
+		Text:          status.Message,
+		RepairCommand: status.RepairCommand,
 	}
 	if status.StateSince != nil {
 		incident.Since = *status.StateSince
@@ -185,17 +185,17 @@ func (f *Findings) addStorageFailure(mount estate.Mount) {
 	f.Incidents = append(f.Incidents, incident)
 }
 
-// addHost records the integrations, directories and signers that fail on one host. It marks the unreachable ones as inconclusive, so that
+// addFailingHost records the integrations, directories and signers that fail on one host. It marks the unreachable ones as inconclusive, so that
 // their earlier incidents stay open.
-func (f *Findings) addHost(mount, name string, failing []Incident) {
+func (f *Findings) addFailingHost(mount, name string, failing []Incident) {
 	for _, i := range failing {
 		if i.State == string(account.StateUnreachable) {
-			f.InconclusiveKeys[i.Key] = true
+			f.IncidentKeysToKeepOpen[i.Key] = true
 		}
 	}
 
 	causes := estate.GroupByCause(symptomsOf(filter(failing, (*Incident).canShareCause)))
-	f.Hosts = append(f.Hosts, Host{Mount: mount, Name: name, Failing: failing, causes: causes})
+	f.FailingHosts = append(f.FailingHosts, FailingHost{Mount: mount, Name: name, Failing: failing, causes: causes})
 }
 
 // noteVerified records the latest of the times that are not nil.

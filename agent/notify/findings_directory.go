@@ -13,7 +13,7 @@ import (
 func (f *Findings) addDirectory(directory estate.Directory, failing failingByHost, now time.Time) {
 	name := "directories/" + directory.Name
 	key := keyOf("directory", directory.Mount, directory.Name)
-	f.States[key] = string(directory.State)
+	f.StatesByKey[key] = string(directory.State)
 	if directory.State == account.DirectoryOK {
 		f.noteVerified(key, directory.LastSuccess)
 	}
@@ -28,21 +28,21 @@ func (f *Findings) addDirectory(directory estate.Directory, failing failingByHos
 	standing := directory.DisplayState()
 	if standing == estate.DirectoryExpiring && !answeredSinceExpiry(directory) {
 		if !now.Before(*directory.Expiry) {
-			f.InconclusiveKeys[key] = true
+			f.IncidentKeysToKeepOpen[key] = true
 		}
 		return
 	}
 
 	incident := Incident{
-		Key:      key,
-		State:    string(standing),
-		Severity: directory.Severity(),
-		Title:    titleOf(name, string(standing)),
-		Mount:    directory.Mount,
-		Name:     name,
-		URL:      directory.URL,
+		Key:       key,
+		State:     string(standing),
+		Severity:  directory.Severity(),
+		Title:     titleOf(name, string(standing)),
+		Mount:     directory.Mount,
+		Name:      name,
+		ServerURL: directory.URL,
 	}
-	incident.Text, incident.Action = directory.Advice()
+	incident.Text, incident.RepairCommand = directory.Advice()
 	if directory.HeldSince != nil {
 		incident.Since = *directory.HeldSince
 	}
@@ -58,7 +58,7 @@ func (f *Findings) addDirectory(directory estate.Directory, failing failingByHos
 
 	// One failed lookup makes a directory unreachable, so it is only suspected until a retry shows that the failure lasts. It is also only
 	// suspected while others on its host are, because their checks decide whether the host has an outage.
-	incident.SuspectedUnreachable = directory.BrieflyUnreachable(now) || slices.ContainsFunc(failing[estate.PodOf(directory.URL)], isSuspected)
+	incident.SuspectedUnreachable = directory.BrieflyUnreachable(now) || slices.ContainsFunc(failing[estate.PodOf(directory.URL)], isSuspectedUnreachable)
 	failing.add(incident)
 }
 

@@ -16,8 +16,8 @@ func ExpiryReminderDays() []int { return []int{30, 14, 7, 3, 1} }
 // addExpiry records the dates of an integration's password, and adds its expiry if that is near. It reports whether the expiry is critical.
 func (f *Findings) addExpiry(key string, s estate.Status, now time.Time) (critical bool) {
 	// A resolved message tells people when the password expires, so the dates are recorded only if Oracle will enforce the expiry.
-	if s.Expiry != nil && !s.MaxAgeUnenforced() && !s.UnusableBeforeExpiry(now) {
-		f.PasswordDatesByKey[key] = PasswordDates{SetAt: *cmp.Or(s.PasswordSet, &time.Time{}), Expiry: *s.Expiry, DatesAssumed: s.ExpiryAssumed(now)}
+	if s.Expiry != nil && !s.ExpiresByPolicyOnly() && !s.PasswordEndedBeforeExpiry(now) {
+		f.PasswordDatesByKey[key] = PasswordDates{SetAt: *cmp.Or(s.PasswordSet, &time.Time{}), Expiry: *s.Expiry, DatesAssumed: s.ExpiryFromAssumedAge(now)}
 	}
 
 	threshold, near := reachedThreshold(s.Expiry, now)
@@ -26,20 +26,20 @@ func (f *Findings) addExpiry(key string, s estate.Status, now time.Time) (critic
 	}
 
 	due := ExpiringPassword{
-		Key:                 key,
-		ExpiresAt:           *s.Expiry,
-		ThresholdDays:       threshold,
-		Severity:            account.SeverityWarning,
-		ExpiresByPolicyOnly: s.MaxAgeUnenforced(),
-		ExpiryAssumed:       s.ExpiryAssumed(now),
-		OnlyProblem:         s.Reason == account.ReasonExpiring && (s.Token == nil || s.Token.State != account.StateLimited),
-		NeedsNoReminder:     !s.NeedsReminder(now),
-		Mount:               s.Mount,
-		Name:                s.Name,
-		URL:                 s.ServerURL,
-		About:               integrationInfoOf(s),
+		Key:                  key,
+		ExpiresAt:            *s.Expiry,
+		ThresholdDays:        threshold,
+		Severity:             account.SeverityWarning,
+		ExpiresByPolicyOnly:  s.ExpiresByPolicyOnly(),
+		ExpiryFromAssumedAge: s.ExpiryFromAssumedAge(now),
+		OnlyProblem:          s.Reason == account.ReasonExpiring && (s.Token == nil || s.Token.State != account.StateLimited),
+		NeedsNoReminder:      !s.NeedsReminder(now),
+		Mount:                s.Mount,
+		Name:                 s.Name,
+		ServerURL:            s.ServerURL,
+		About:                integrationInfoOf(s),
 	}
-	due.Text, due.Action = expiryAdvice(s, now)
+	due.Text, due.RepairCommand = expiryAdvice(s, now)
 	critical = s.ExpiryUrgent(now)
 	if critical {
 		due.Severity = account.SeverityCritical
@@ -69,10 +69,10 @@ func (f *Findings) addDirectoryExpiry(key, name string, d estate.Directory, now 
 		OfDirectory:     true,
 		NeedsNoReminder: !d.NeedsReminder(now),
 		Text:            advice.Message,
-		Action:          advice.Action,
+		RepairCommand:   advice.RepairCommand,
 		Mount:           d.Mount,
 		Name:            name,
-		URL:             d.URL,
+		ServerURL:       d.URL,
 	}
 	if d.ExpiryUrgent(now) {
 		due.Severity = account.SeverityCritical
@@ -104,17 +104,17 @@ func expiryAdvice(s estate.Status, now time.Time) (text, action string) {
 	renewal := s.ReminderFacts(now)
 	switch {
 	case s.PasswordLoginsMaybeEnded: // Oracle may have ended password logins, so a new password may not help
-		return s.Message, s.Action
+		return s.Message, s.RepairCommand
 	case s.RotatesInTime(now): // nobody needs to act yet
-		return "Applications lose access if the next rotation fails. " + renewal.Cause() + " Vault is due to rotate it on " +
+		return "Applications lose access if the next rotation fails. " + renewal.ExpiryText() + " Vault is due to rotate it on " +
 			timestampText(*s.NextRotation) + ".", ""
 	case s.Reason == account.ReasonExpiring && s.Message != "": // the engine already gives the advice
-		return s.Message, s.Action
-	case s.ApplicationsFollowRotations() && s.Severity != account.SeverityOK && s.Action != "":
+		return s.Message, s.RepairCommand
+	case s.ApplicationsFollowRotations() && s.Severity != account.SeverityOK && s.RepairCommand != "":
 		// The status advises a repair. A rotation before that repair might do harm, so the reminder advises the repair too.
-		return s.Message + " " + renewal.Cause(), s.Action
+		return s.Message + " " + renewal.ExpiryText(), s.RepairCommand
 	}
 
 	advice := renewal.Advice()
-	return advice.Message, advice.Action
+	return advice.Message, advice.RepairCommand
 }

@@ -16,7 +16,7 @@ const unconfirmedAfter = 2 * time.Minute
 // addIntegration records an integration's state and expiry, and adds an incident if it has a problem that nothing else reports.
 func (f *Findings) addIntegration(mount estate.Mount, status estate.Status, failing failingByHost, faults mountFaults, now time.Time) {
 	key := keyOf("integration", status.Mount, status.Name)
-	f.States[key] = string(status.State)
+	f.StatesByKey[key] = string(status.State)
 	f.noteVerified(key, status.StateSince, status.LastCheck)
 	if status.State == account.StatePaused {
 		f.PauseMessages[key] = status.Message
@@ -36,7 +36,7 @@ func (f *Findings) addIntegration(mount estate.Mount, status estate.Status, fail
 	signer := status.FaultySigner()
 	switch {
 	case isInconclusive(status, now), faults.briefModuleErrors[status.Name]:
-		f.InconclusiveKeys[key] = true
+		f.IncidentKeysToKeepOpen[key] = true
 	case status.Reason == account.ReasonExpiring && (expiryIsCritical || status.RotatesInTime(now)):
 		// No warning is needed: either a critical expiry reminder is sent instead, or a rotation will replace the password in time.
 	case mount.ExpiringDirectory(status) != "":
@@ -46,7 +46,7 @@ func (f *Findings) addIntegration(mount estate.Mount, status estate.Status, fail
 		// The signer is reported once, not for each of its integrations. An earlier incident of the integration stays open meanwhile,
 		// unless the integration is ok or expiring.
 		if status.State != account.StateOK && status.State != account.StateExpiring {
-			f.InconclusiveKeys[key] = true
+			f.IncidentKeysToKeepOpen[key] = true
 		}
 	case status.State == account.StateUnreachable:
 		failing.add(hostIncidentOf(key, status, now))
@@ -75,26 +75,26 @@ func isInconclusive(status estate.Status, now time.Time) bool {
 // incidentOf returns the incident for the problem that a status shows.
 func incidentOf(key string, status estate.Status, now time.Time) Incident {
 	// An expiry that Oracle does not enforce is misleading, unless the problem is that the password is past its maximum age.
-	unenforcedExpiry := status.MaxAgeUnenforced() && status.Reason != account.ReasonPastMaxAge
+	unenforcedExpiry := status.ExpiresByPolicyOnly() && status.Reason != account.ReasonPastMaxAge
 
 	incident := Incident{
 		Key:                       key,
-		EventSequence:             strconv.FormatInt(status.LastEventSeq, 10),
+		LastEventSeq:              strconv.FormatInt(status.LastEventSeq, 10),
 		State:                     string(status.State),
 		Reason:                    string(status.Reason),
 		Severity:                  status.Severity,
 		Title:                     titleOf(status.Name, problemName(string(status.State), string(status.Reason))),
 		Text:                      status.Message,
-		Action:                    status.Action,
+		RepairCommand:             status.RepairCommand,
 		Mount:                     status.Mount,
 		Name:                      status.Name,
-		URL:                       status.ServerURL,
+		ServerURL:                 status.ServerURL,
 		About:                     integrationInfoOf(status),
 		Expiry:                    status.Expiry,
 		Symptom:                   status.Symptom(),
 		Groupable:                 true,
-		ExpiryMisleads:            status.UnusableBeforeExpiry(now) || unenforcedExpiry,
-		ExpiryAssumed:             status.ExpiryAssumed(now),
+		HideExpiry:                status.PasswordEndedBeforeExpiry(now) || unenforcedExpiry,
+		ExpiryFromAssumedAge:      status.ExpiryFromAssumedAge(now),
 		PasswordExpiredOrReplaced: status.PasswordExpiredOrReplaced(now),
 		InPlannedChange:           status.InPlannedChange(now),
 	}
@@ -113,7 +113,7 @@ func incidentOf(key string, status estate.Status, now time.Time) Incident {
 // hostIncidentOf returns the incident of an integration whose last check got no answer. Its URL is that of the host that did not answer.
 func hostIncidentOf(key string, status estate.Status, now time.Time) Incident {
 	incident := incidentOf(key, status, now)
-	incident.URL = cmp.Or(status.FailingURL, incident.URL)
+	incident.ServerURL = cmp.Or(status.FailingDomainURL, incident.ServerURL)
 	return incident
 }
 
@@ -127,7 +127,7 @@ func mayBeUnreachable(status estate.Status, now time.Time) bool {
 	return status.InconclusiveCheckCount > 0 && checked && !status.HeldAt(now) && !status.PausedAt(now)
 }
 
-// suspectedIncidentOf returns the incident of an integration that may be unreachable, for Host.Failing. The incident has the lowest
+// suspectedIncidentOf returns the incident of an integration that may be unreachable, for FailingHost.Failing. The incident has the lowest
 // severity, and begins at the integration's last check.
 func suspectedIncidentOf(key string, status estate.Status, now time.Time) Incident {
 	incident := hostIncidentOf(key, status, now)

@@ -10,8 +10,8 @@ import (
 
 // addReceiver adds an incident if the receiver has been failing for some time. It is critical, so that every other receiver is told.
 func (f *Findings) addReceiver(r estate.Receiver, now time.Time) {
-	key := receiverKey(r.Name)
-	f.States[key] = string(account.StateOK)
+	key := receiverIncidentKey(r.Name)
+	f.StatesByKey[key] = string(account.StateOK)
 	switch {
 	case r.FailingTooLong(now):
 		f.Incidents = append(f.Incidents, Incident{
@@ -23,6 +23,6 @@ func (f *Findings) addReceiver(r estate.Receiver, now time.Time) {
 			Text:     fmt.Sprintf("Notifications do not reach the receiver %s. The agent keeps them, and tries again.\n%s", r.Name, r.Fault),
 		})
 	case r.Waiting > 0, r.Untested, r.Failing(): // after a restart, only a delivery or a probe shows whether the receiver works again
-		f.InconclusiveKeys[key] = true
+		f.IncidentKeysToKeepOpen[key] = true
 	}
 }

@@ -6,16 +6,16 @@ import "vault-plugin-secrets-oracle-financials/account"
 // causes are still determined from the whole mount. From its own integrations alone, a team could not tell a wrong password from a pod that
 // rejects everybody.
 
-// withScope returns the findings narrowed to a receiver's scope s. last is the scope that the receiver had when messages were last planned.
+// narrowedToScope returns the findings narrowed to a receiver's scope s. last is the scope that the receiver had when messages were last planned.
 // The maps in the result still describe the whole mount, so an integration that leaves the scope does not seem deleted.
-func (f *Findings) withScope(s, last scope) Findings {
+func (f *Findings) narrowedToScope(s, last receiverScope) Findings {
 	own := *f
 	if s == nil {
 		return own
 	}
 
-	own.scope = s
-	own.lastScope = last
+	own.receiverScope = s
+	own.lastReceiverScope = last
 	own.Incidents = filter(f.Incidents, func(i *Incident) bool { return !own.excludes(i.Key) })
 	own.Expiries = filter(f.Expiries, func(e *ExpiringPassword) bool { return s[e.Key] })
 	own.RoleChanges = filter(f.RoleChanges, func(i *Incident) bool { return s.Includes(i.Mount, i.Name) })
@@ -26,36 +26,38 @@ func (f *Findings) withScope(s, last scope) Findings {
 	for n := range own.Incidents {
 		if i := &own.Incidents[n]; i.Reason == string(account.ReasonStorageFailing) {
 			i.Text = "It is not known whether applications work, because Vault's storage refuses writes. Look for the cause in Vault's log."
-			i.Action = ""
+			i.RepairCommand = ""
 		}
 	}
 
-	own.Hosts = nil
-	for _, host := range f.Hosts {
-		own.Hosts = append(own.Hosts, host.withScope(s))
+	own.FailingHosts = nil
+	for _, host := range f.FailingHosts {
+		own.FailingHosts = append(own.FailingHosts, host.withScope(s))
 	}
 	return own
 }
 
 // excludes reports whether the integration, directory, signer or receiver with this key exists outside the scope.
 func (f *Findings) excludes(key string) bool {
-	if f.scope == nil || f.scope[key] {
+	if f.receiverScope == nil || f.receiverScope[key] {
 		return false
 	}
-	_, exists := f.States[key]
+	_, exists := f.StatesByKey[key]
 	return exists
 }
 
 // enteredOrLeftScope reports whether the subject with this key has just entered or left the scope.
-func (f *Findings) enteredOrLeftScope(key string) bool { return f.scope[key] != f.lastScope[key] }
+func (f *Findings) enteredOrLeftScope(key string) bool {
+	return f.receiverScope[key] != f.lastReceiverScope[key]
+}
 
 // withScope returns the host with only the failing subjects that are in the scope.
-func (h Host) withScope(s scope) Host {
+func (h FailingHost) withScope(s receiverScope) FailingHost {
 	for n := range h.Failing {
 		i := &h.Failing[n]
 		isOther := !s[i.Key] && !i.SuspectedUnreachable && isIntegration(i.Key)
-		if isOther && (h.latestOtherTeamIncident == nil || i.Since.After(h.latestOtherTeamIncident.Since)) {
-			h.latestOtherTeamIncident = i
+		if isOther && (h.latestOutOfScopeIncident == nil || i.Since.After(h.latestOutOfScopeIncident.Since)) {
+			h.latestOutOfScopeIncident = i
 		}
 	}
 

@@ -34,10 +34,10 @@ func TestTeamHearsOfItsDirectoriesSignersAndRoles(t *testing.T) {
 	o := newOffice(t, team("tax"))
 	seeWith := func(directory, signer string, after time.Duration) {
 		statuses := []estate.Status{integration("gl", ok, 1), integration("vat", ok, 1, ofTeam("tax"))}
-		statuses[0].RolesChange = &estate.RolesChange{Time: start, Account: "GL"}
-		statuses[1].RolesChange = &estate.RolesChange{Time: start, Account: "VAT"}
+		statuses[0].RolesChange = &estate.RolesChange{Time: start, Username: "GL"}
+		statuses[1].RolesChange = &estate.RolesChange{Time: start, Username: "VAT"}
 		statuses[1].Directory = directory
-		statuses[1].Token = &estate.Token{Signer: signer}
+		statuses[1].Token = &estate.TokenAccessStatus{Signer: signer}
 
 		o.snapshot = snapshotOf(statuses...)
 		mount := &o.snapshot.Mounts[0]
@@ -83,7 +83,7 @@ func TestFailingStorageNamesNoOtherTeam(t *testing.T) {
 	other := integration("payroll", account.StateUnchecked, 1)
 	other.Reason = account.ReasonStorageFailing
 	other.Severity = account.SeverityWarning
-	other.Action = "vault write -f m/check/payroll"
+	other.RepairCommand = "vault write -f m/check/payroll"
 
 	o.see(0, other)
 

@@ -21,7 +21,7 @@ func (f *Findings) addSigners(mount estate.Mount, failing failingByHost, now tim
 	for _, signer := range mount.Signers {
 		key := keyOf("signer", signer.Mount, signer.Name)
 		standing := signer.DisplayState(now)
-		f.States[key] = string(standing)
+		f.StatesByKey[key] = string(standing)
 		f.noteVerified(key, signer.StateSince, signer.LastSuccess)
 
 		severity := severities[signer.Name]
@@ -51,16 +51,16 @@ func signerIncident(key string, signer estate.Signer, severity account.Severity,
 	}
 
 	incident := Incident{
-		Key:      key,
-		State:    string(standing),
-		Severity: severity,
-		Title:    titleOf(name, string(standing)),
-		Text:     signer.Message + fmt.Sprintf(" Integrations that use it: %d.", integrations),
-		Action:   signer.Action,
-		Mount:    signer.Mount,
-		Name:     name,
-		URL:      signer.URL,
-		Since:    signer.DisplayStateSince(now),
+		Key:           key,
+		State:         string(standing),
+		Severity:      severity,
+		Title:         titleOf(name, string(standing)),
+		Text:          signer.Message + fmt.Sprintf(" Integrations that use it: %d.", integrations),
+		RepairCommand: signer.RepairCommand,
+		Mount:         signer.Mount,
+		Name:          name,
+		ServerURL:     signer.URL,
+		Since:         signer.DisplayStateSince(now),
 	}
 
 	// The last days before a certificate expires are critical, as for a password. If the signer shows another state, the text adds the date

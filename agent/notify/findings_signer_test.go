@@ -30,7 +30,7 @@ func withSigner(state account.SignerState, left time.Duration, all ...estate.Sta
 // usesSigner gives an integration a signer, with the reasons for its token and for its overall state.
 func usesSigner(signer string, token, reason account.Reason) func(*estate.Status) {
 	return func(s *estate.Status) {
-		s.Token, s.Reason = &estate.Token{Signer: signer, Reason: token}, reason
+		s.Token, s.Reason = &estate.TokenAccessStatus{Signer: signer, Reason: token}, reason
 		if reason == account.ReasonTokenTrouble {
 			s.Severity = account.SeverityWarning
 		}
@@ -76,7 +76,7 @@ func TestFailingSignerIsOneIncident(t *testing.T) {
 	}
 
 	refused := notify.FindingsOf(withSigner(account.SignerRefused, year, users...), nil, start).AllIncidents()[0]
-	if want := "Do this. Integrations that use it: 3."; refused.Text != want || refused.Name != "signers/fin" || refused.URL != domain {
+	if want := "Do this. Integrations that use it: 3."; refused.Text != want || refused.Name != "signers/fin" || refused.ServerURL != domain {
 		t.Errorf("got %+v", refused)
 	}
 }

@@ -47,7 +47,7 @@ func TestLookFindsIncidents(t *testing.T) {
 		},
 		"somebody else's logins": {
 			snapshotOf(integration("gl", ok, 1, func(s *estate.Status) {
-				s.Severity, s.Reason, s.AttemptsLeft = account.SeverityWarning, account.ReasonForeignFailedLogins, &left
+				s.Severity, s.Reason, s.AttemptsBeforeLockout = account.SeverityWarning, account.ReasonForeignFailedLogins, &left
 			})), 0, "gl: foreign failed logins", account.SeverityWarning,
 			"What to do about gl.",
 		},
@@ -78,7 +78,7 @@ func TestLookFindsIncidents(t *testing.T) {
 		},
 		"a sweep that is late by little": {snapshot: mount(func(m *estate.Mount) { m.Sweep.LagSeconds = 900 })},
 		"a sweep that is late": {
-			mount(func(m *estate.Mount) { m.Sweep.LagSeconds, m.SweepFault = 901, "Allow it." }), 0, "m: checks are late",
+			mount(func(m *estate.Mount) { m.Sweep.LagSeconds, m.SweepStartFault = 901, "Allow it." }), 0, "m: checks are late",
 			account.SeverityWarning,
 			"A problem of applications may go unnoticed, because a check or rotation has been waiting for 15m1s. The agent cannot start a sweep: Allow it.",
 		},

@@ -38,9 +38,9 @@ func (i Incident) groupKey() string {
 		return i.Key
 	}
 	if i.Symptom.RotationFailure != account.NoFailure {
-		return keyOf("together", i.Mount, estate.PodOf(i.URL), i.fingerprint(), string(i.Symptom.RotationFailure))
+		return keyOf("together", i.Mount, estate.PodOf(i.ServerURL), i.fingerprint(), string(i.Symptom.RotationFailure))
 	}
-	return keyOf("together", i.Mount, estate.PodOf(i.URL), i.fingerprint())
+	return keyOf("together", i.Mount, estate.PodOf(i.ServerURL), i.fingerprint())
 }
 
 // canShareCause reports whether a fault of the pod can be the cause of i, so that i can join a group that began before it.
@@ -87,7 +87,7 @@ func (p *planner) addMembers(key string, group SentIncident, joining []Incident)
 	group = group.withMembersUnannounced(key, func(member string) bool {
 		e := p.sentLog.Entries[member]
 		neverLeft := e.isOpen() && e.Group == key && !e.hasUnreportedFailedRepair(p.current[member], p.now)
-		return (group.isCritical() || e.AlsoAnnouncedAlone) && !neverLeft && hasKey(joiningKeys, member)
+		return (group.isOpenCriticalProblem() || e.AlsoAnnouncedAlone) && !neverLeft && containsSorted(joiningKeys, member)
 	})
 
 	group.Members = union(group.Members, joiningKeys)
@@ -135,7 +135,7 @@ func (p *planner) announceGroup(incidents []Incident) {
 	}
 	p.sentLog.Entries[group.Key] = e
 	p.recordMembers(group.Key, incidents)
-	p.messages = append(p.messages, messageOf(group, receiver.Trouble, e.ID, e.Thread, p.now))
+	p.messages = append(p.messages, messageOf(group, receiver.Trouble, e.OpeningMessageID, e.Thread, p.now))
 }
 
 // recordMembers records in the sent log that the incidents belong to the group, so that they are not announced again individually.
@@ -144,7 +144,7 @@ func (p *planner) recordMembers(groupKey string, incidents []Incident) {
 		before := p.sentLog.Entries[i.Key]
 		member := before
 		if !p.announcedAlone(i) {
-			member = p.entryForAnnouncement(i, p.baseID(i))
+			member = p.entryForAnnouncement(i, p.messageIDPrefix(i))
 		}
 		member.Group = groupKey
 
@@ -170,17 +170,17 @@ func (p *planner) recordMembers(groupKey string, incidents []Incident) {
 func (p *planner) mergeIncidents(incidents []Incident) Incident {
 	first := incidents[0]
 	group := Incident{
-		Key:      first.groupKey(),
-		State:    first.State,
-		Reason:   first.Reason,
-		Severity: first.Severity,
-		Mount:    first.Mount,
-		URL:      first.URL,
+		Key:       first.groupKey(),
+		State:     first.State,
+		Reason:    first.Reason,
+		Severity:  first.Severity,
+		Mount:     first.Mount,
+		ServerURL: first.ServerURL,
 	}
 
 	for _, i := range incidents {
 		group.Since = earliest(group.Since, i.Since)
-		group.LatestOnsetAt = clock.Later(group.LatestOnsetAt, p.startOf(i))
+		group.LatestOnsetAt = clock.Later(group.LatestOnsetAt, p.reasonBeganAt(i))
 	}
 	return p.withMembers(group, incidents)
 }
@@ -192,17 +192,17 @@ func (p *planner) withMembers(i Incident, members []Incident) Incident {
 	if i.hasShareableProblem() {
 		count = "several integrations"
 	}
-	i.Title = fmt.Sprintf("%s: %s %s", estate.PodOf(i.URL), count, problemName(i.State, i.Reason))
+	i.Title = fmt.Sprintf("%s: %s %s", estate.PodOf(i.ServerURL), count, problemName(i.State, i.Reason))
 	if i.Reason == string(account.ReasonRotationStopped) || i.Reason == string(account.ReasonClientSecretOld) {
-		i.Title = fmt.Sprintf("%s: %s for %s", estate.PodOf(i.URL), problemName(i.State, i.Reason), count)
+		i.Title = fmt.Sprintf("%s: %s for %s", estate.PodOf(i.ServerURL), problemName(i.State, i.Reason), count)
 	}
 
 	i.Members = membersOf(members)
-	i.Text = sharedText("", i.Members)
+	i.Text = groupMessageText("", i.Members)
 	if advice, applies := p.causes.PodAdvice(account.Reason(i.Reason), symptomsOf(members)); applies {
-		i.Text = sharedText(advice.Message, i.Members)
+		i.Text = groupMessageText(advice.Message, i.Members)
 		for n := range i.Members {
-			i.Members[n].RepairCommand = advice.Action
+			i.Members[n].RepairCommand = advice.RepairCommand
 		}
 	}
 
@@ -210,15 +210,15 @@ func (p *planner) withMembers(i Incident, members []Incident) Incident {
 	if p.causeOf(members[0]) != nil { // others can join, so the e-mail subject must not name a sole member's user
 		i.About = receiver.IntegrationInfo{Owner: i.About.Owner}
 	}
-	i.Action = sharedAction(i.Members)
+	i.RepairCommand = sharedRepairCommand(i.Members)
 	return i
 }
 
-// followGroups resolves each group in which no member has the problem any more. For other groups it adds the messages that are due.
-func (p *planner) followGroups() {
+// resolveOrUpdateGroups resolves each group in which no member has the problem any more. For other groups it adds the messages that are due.
+func (p *planner) resolveOrUpdateGroups() {
 	for _, key := range sortedKeys(p.sentLog.Entries) {
 		e := p.sentLog.Entries[key]
-		if !e.isGroup() || e.Resolved || p.findings.UnreadMounts[e.Mount] {
+		if !e.isGroup() || e.Resolved || p.findings.NeverReadMounts[e.Mount] {
 			continue
 		}
 
@@ -228,9 +228,9 @@ func (p *planner) followGroups() {
 			p.resolve(key, e)
 		case e.isExpiryReminder(), e.State == string(account.StateExpiring):
 			// Expiry reminders are sent on fixed days, by remindOfExpiries.
-		case p.releaseRejectedForFew(key, e, remaining):
+		case p.fewRejectedAfterRelease(key, e, remaining):
 			p.splitGroup(key, e, remaining)
-		case p.releaseRejectedForMany(key, e, remaining):
+		case p.needsFailedReleaseMessage(key, e, remaining):
 			p.announceFailedRelease(key, e, remaining)
 		case p.newMembersNeedMessage(e, e.announcedMemberKeys(), remaining) && !p.releaseInProgress(key, e, remaining):
 			p.announceAgain(p.rebuildGroupIncident(key, e, remaining))
@@ -268,19 +268,19 @@ func (p *planner) rebuildGroupIncident(key string, e SentIncident, remaining []s
 		if !current {
 			last := p.sentLog.Entries[member]
 			i = Incident{Key: member, Name: last.Name, State: last.State, About: last.About}
-			i.Symptom = estate.Symptom{ProblemKey: estate.ProblemKey{Mount: e.Mount, ServerURL: e.URL}, Name: last.Name}
+			i.Symptom = estate.Symptom{ProblemKey: estate.ProblemKey{Mount: e.Mount, ServerURL: e.ServerURL}, IntegrationName: last.Name}
 		}
 		members = append(members, i)
 	}
 
 	group := Incident{
-		Key:      key,
-		State:    e.State,
-		Reason:   e.Reason,
-		Severity: e.Severity,
-		Mount:    e.Mount,
-		URL:      e.URL,
-		Since:    e.Since,
+		Key:       key,
+		State:     e.State,
+		Reason:    e.Reason,
+		Severity:  e.Severity,
+		Mount:     e.Mount,
+		ServerURL: e.ServerURL,
+		Since:     e.Since,
 	}
 	return p.withMembers(group, members)
 }
@@ -301,9 +301,9 @@ func partition[T any](items []T, key func(T) string) [][]T {
 	return all
 }
 
-// batches splits items into batches, each of which becomes one message. If more than estate.MaxUngroupedProblems items have the same key,
+// splitIntoMessageBatches splits items into batches, each of which becomes one message. If more than estate.MaxUngroupedProblems items have the same key,
 // they share a batch. Every other item gets its own batch.
-func batches[T any](items []T, key func(T) string) [][]T {
+func splitIntoMessageBatches[T any](items []T, key func(T) string) [][]T {
 	var all [][]T
 	for _, similar := range partition(items, key) {
 		if len(similar) > estate.MaxUngroupedProblems {

@@ -15,7 +15,7 @@ import (
 // findCauses returns the causes of all incidents, including those of other teams.
 func (p *planner) findCauses() estate.Causes {
 	var symptoms []estate.Symptom
-	for _, i := range p.findings.causeSharingIncidents {
+	for _, i := range p.findings.possiblePodFaultIncidents {
 		symptoms = append(symptoms, p.symptomOf(i))
 	}
 	return estate.GroupByCause(symptoms)
@@ -26,13 +26,13 @@ func (p *planner) causeOf(i Incident) estate.Cause { return p.causes.Of(i.Mount,
 // symptomOf returns the symptom of i, with the time at which it got its reason.
 func (p *planner) symptomOf(i Incident) estate.Symptom {
 	symptom := i.Symptom
-	symptom.Began = p.startOf(i)
+	symptom.Began = p.reasonBeganAt(i)
 	return symptom
 }
 
-// startOf returns when the incident i got its current reason. A status shows only when the state began, so a later change of the reason is
+// reasonBeganAt returns when the incident i got its current reason. A status shows only when the state began, so a later change of the reason is
 // dated from the sent log.
-func (p *planner) startOf(i Incident) time.Time {
+func (p *planner) reasonBeganAt(i Incident) time.Time {
 	e := p.sentLog.Entries[i.Key]
 	switch {
 	case i.State == string(account.StateOK) && !e.hasAnnounced(i): // the state was ok before this problem too, so i.Since is too early
@@ -55,7 +55,7 @@ func (e SentIncident) mayShareCauseWith(s estate.Symptom) bool {
 func (p *planner) announceCauses(similar []Incident) (rest []Incident) {
 	firstOfCause := func(i Incident) string {
 		if cause := p.causeOf(i); cause != nil {
-			return cause[0].Name
+			return cause[0].IntegrationName
 		}
 		return ""
 	}
@@ -71,7 +71,7 @@ func (p *planner) announceCauses(similar []Incident) (rest []Incident) {
 		groupKey := members[0].groupKey()
 		members = slices.DeleteFunc(members, p.announcedAlone)
 		for _, s := range cause {
-			if i := p.current[keyOf("integration", s.Mount, s.Name)]; p.announcedAlone(i) && i.groupKey() == groupKey {
+			if i := p.current[keyOf("integration", s.Mount, s.IntegrationName)]; p.announcedAlone(i) && i.groupKey() == groupKey {
 				members = append(members, i)
 			}
 		}
@@ -92,7 +92,7 @@ func (p *planner) needsPodAdviceUpdate(i Incident) bool {
 	}
 
 	_, applies := p.causes.PodAdvice(i.Symptom.Reason, []estate.Symptom{i.Symptom})
-	isOther := func(s estate.Symptom) bool { return !p.findings.scope.Includes(s.Mount, s.Name) }
+	isOther := func(s estate.Symptom) bool { return !p.findings.receiverScope.Includes(s.Mount, s.IntegrationName) }
 	justShown := elapsed(cause[len(cause)-1].Began, p.now) < estate.CauseWindow && slices.ContainsFunc(cause, isOther)
 	return applies && (justShown || p.reminderDue(e))
 }

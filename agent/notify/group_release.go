@@ -22,15 +22,15 @@ func (p *planner) releaseInProgress(key string, group SentIncident, remaining []
 	return slices.ContainsFunc(remaining, rejected) && p.shrankWithin(releaseWaitPeriod, key, group)
 }
 
-// releaseRejectedForFew reports whether Oracle still rejects members of a group after a release, and too few members remain to suggest a
+// fewRejectedAfterRelease reports whether Oracle still rejects members of a group after a release, and too few members remain to suggest a
 // fault of the pod.
-func (p *planner) releaseRejectedForFew(key string, group SentIncident, remaining []string) bool {
+func (p *planner) fewRejectedAfterRelease(key string, group SentIncident, remaining []string) bool {
 	return len(remaining) < estate.MinProblemsPerCause && p.causeOfAny(remaining) == nil && p.rejectedReleaseCount(key, group, remaining) > 0
 }
 
-// releaseRejectedForMany reports whether Oracle has rejected the release of so many members that they remain a group, and no message has
+// needsFailedReleaseMessage reports whether Oracle has rejected the release of so many members that they remain a group, and no message has
 // reported that yet.
-func (p *planner) releaseRejectedForMany(key string, group SentIncident, remaining []string) bool {
+func (p *planner) needsFailedReleaseMessage(key string, group SentIncident, remaining []string) bool {
 	told := !group.SentAtByFingerprint[recentFailedReleaseKey].Before(group.ChangeSentAt)
 	return !told && p.rejectedReleaseCount(key, group, remaining) >= estate.MinProblemsPerCause
 }
@@ -38,19 +38,19 @@ func (p *planner) releaseRejectedForMany(key string, group SentIncident, remaini
 // rejectedReleaseCount returns how many of the remaining members Oracle has rejected after a release. If that count is higher among all
 // integrations that share their cause, it returns the higher count. It returns 0 while a message about them has to wait.
 func (p *planner) rejectedReleaseCount(key string, group SentIncident, remaining []string) int {
-	if group.State != string(account.StateRejected) || p.quietFor(group.Severity) || p.shrankWithin(releaseWaitPeriod, key, group) {
+	if group.State != string(account.StateRejected) || p.waitsForQuietHoursEnd(group.Severity) || p.shrankWithin(releaseWaitPeriod, key, group) {
 		return 0
 	}
 
 	count := func(all []estate.Symptom) int {
 		return len(filter(all, func(s *estate.Symptom) bool { return s.RefusedAfterRelease }))
 	}
-	return max(count(symptomsOf(p.announceableIncidents(remaining))), count(p.causeOfAny(remaining)))
+	return max(count(symptomsOf(p.memberIncidentsToAnnounce(remaining))), count(p.causeOfAny(remaining)))
 }
 
-// announceableIncidents returns the current incidents of the remaining members. It omits members that are in a planned change, because they
+// memberIncidentsToAnnounce returns the current incidents of the remaining members. It omits members that are in a planned change, because they
 // keep their present alert.
-func (p *planner) announceableIncidents(remaining []string) (left []Incident) {
+func (p *planner) memberIncidentsToAnnounce(remaining []string) (left []Incident) {
 	for _, member := range remaining {
 		if i, current := p.current[member]; current && !i.InPlannedChange {
 			left = append(left, i)
@@ -62,7 +62,7 @@ func (p *planner) announceableIncidents(remaining []string) (left []Incident) {
 // splitGroup announces each remaining member of a group separately. The group's resolved message is sent first, so that the newest message
 // is about a problem that is still open.
 func (p *planner) splitGroup(key string, group SentIncident, remaining []string) {
-	left := p.announceableIncidents(remaining)
+	left := p.memberIncidentsToAnnounce(remaining)
 	if len(left) == len(remaining) {
 		p.resolve(key, group)
 	}

@@ -13,7 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-func guided(s *estate.Status) { s.Action = "oracle-financials-agent change-password " + s.Name }
+func guided(s *estate.Status) { s.RepairCommand = "oracle-financials-agent change-password " + s.Name }
 
 func TestRefusalsAreOneIncidentFromTheThird(t *testing.T) {
 	t.Parallel()
@@ -140,7 +140,7 @@ func TestLastMemberOfAGroupHasItsOwnAdvice(t *testing.T) {
 	s := newSite(t)
 	s.set(0, 3, rejected, guided).sends(1)
 	s.at(24*60).set(1, 3, ok).sends(0) // the reminder waits while the group shrinks
-	if reminder := s.at(25 * 60).sends(1)[0]; reminder.RepairCommand != s.statuses[0].Action {
+	if reminder := s.at(25 * 60).sends(1)[0]; reminder.RepairCommand != s.statuses[0].RepairCommand {
 		t.Errorf("got %+v", reminder)
 	}
 }

@@ -24,18 +24,18 @@ const (
 // Incident is a current problem, such as a locked account. The same incidents are used to plan the messages of every receiver.
 type Incident struct {
 	Key           string // identifies the affected integration, directory, signer, host or mount
-	EventSequence string // sequence number of the integration's last event in the engine, or empty
+	LastEventSeq  string // sequence number of the integration's last event in the engine, or empty
 	State         string
 	Reason        string
 	Severity      account.Severity
 	Title         string
 	Text          string
-	Action        string    // the repair as a shell command, or empty
+	RepairCommand string    // the repair as a shell command, or empty
 	Since         time.Time // zero if unknown
 	LatestOnsetAt time.Time // for a group, when its latest member got the problem
 	Mount         string
 	Name          string // empty for a group or a mount
-	URL           string // URL of the pod or identity domain
+	ServerURL     string // URL of the pod or identity domain
 	About         receiver.IntegrationInfo
 	Expiry        *time.Time
 	Members       []Member // set for a group, an outage or the deadline
@@ -43,16 +43,16 @@ type Incident struct {
 	Symptom estate.Symptom
 	// Groupable means that the incident may share one message with similar incidents.
 	Groupable bool
-	// ExpiryMisleads means that Expiry is not the date on which the password stops working: either the password becomes unusable earlier,
+	// HideExpiry means that Expiry is not the date on which the password stops working: either the password becomes unusable earlier,
 	// or Oracle does not expire it.
-	ExpiryMisleads bool
-	// ExpiryAssumed means that Expiry rests on an assumed age of the password, so the password may expire earlier.
-	ExpiryAssumed             bool
+	HideExpiry bool
+	// ExpiryFromAssumedAge means that Expiry rests on an assumed age of the password, so the password may expire earlier.
+	ExpiryFromAssumedAge      bool
 	PasswordExpiredOrReplaced bool
 	// InPlannedChange means that the integration is both disabled and paused.
 	InPlannedChange bool
 	// SuspectedUnreachable means that a request of this integration, directory or signer has failed, but it is not yet known to be
-	// unreachable. Such an incident is in Host.Failing, and is not reported by itself.
+	// unreachable. Such an incident is in FailingHost.Failing, and is not reported by itself.
 	SuspectedUnreachable bool
 	// HasPodAdvice means that the text and the action of an outage are the advice for the whole pod, instead of that for one member.
 	HasPodAdvice bool
@@ -60,16 +60,16 @@ type Incident struct {
 
 func byKey(a, z Incident) int { return strings.Compare(a.Key, z.Key) }
 
-func isSuspected(i Incident) bool { return i.SuspectedUnreachable }
+func isSuspectedUnreachable(i Incident) bool { return i.SuspectedUnreachable }
 
-// Host holds the integrations, directories and signers of a mount that are unreachable on one host, or whose last check there has failed.
-type Host struct {
+// FailingHost holds the integrations, directories and signers of a mount that are unreachable on one host, or whose last check there has failed.
+type FailingHost struct {
 	Mount   string
 	Name    string
 	Failing []Incident
 
-	causes                  estate.Causes // the common causes in Failing, before it is narrowed to a receiver's scope
-	latestOtherTeamIncident *Incident     // the integration outside the receiver's scope that became unreachable last, or nil
+	causes                   estate.Causes // the common causes in Failing, before it is narrowed to a receiver's scope
+	latestOutOfScopeIncident *Incident     // the integration outside the receiver's scope that became unreachable last, or nil
 }
 
 func (i Incident) isGroup() bool { return len(i.Members) > 0 }
@@ -79,7 +79,7 @@ func (i Incident) quotedOracleText() string {
 	if i.isGroup() {
 		return ""
 	}
-	return wording.QuotedIn(i.Text)
+	return wording.QuotedOracleText(i.Text)
 }
 
 // Fingerprints that get special treatment. They stand for a locked user whose password has expired or was replaced, for an integration that
@@ -105,9 +105,9 @@ func (i Incident) fingerprint() string {
 	return i.State + "/" + i.Reason + "/" + string(i.Severity)
 }
 
-// hasExpiryReminders reports whether the incident is a non-critical password expiry. Reminders of such an incident are sent on fixed days
+// usesExpiryReminderDays reports whether the incident is a non-critical password expiry. Reminders of such an incident are sent on fixed days
 // before the expiry (see ExpiryReminderDays), instead of at the receiver's repeat_interval.
-func (i Incident) hasExpiryReminders() bool {
+func (i Incident) usesExpiryReminderDays() bool {
 	dateAhead := i.Expiry != nil && i.Reason != string(account.ReasonPastMaxAge)
 	return i.State == string(account.StateExpiring) && i.Severity != account.SeverityCritical && dateAhead
 }
@@ -118,19 +118,19 @@ type ExpiringPassword struct {
 	ExpiresAt time.Time
 	// ThresholdDays is the number of days until the expiry, rounded up to one of ExpiryReminderDays. It is 0 if the first reminder is due
 	// later today.
-	ThresholdDays       int
-	Severity            account.Severity
-	ExpiresByPolicyOnly bool // Oracle does not expire the password, so ExpiresAt comes from the policy alone
-	ExpiryAssumed       bool // the password's age is assumed, so it may expire before ExpiresAt
-	OfDirectory         bool
-	OnlyProblem         bool // the expiry is the reason of the status, which proves that logins and modules work
-	NeedsNoReminder     bool // a rotation will replace the password, or it is out of use
-	Text                string
-	Action              string // the shell command that renews the password, or empty
-	Mount               string
-	Name                string
-	URL                 string
-	About               receiver.IntegrationInfo
+	ThresholdDays        int
+	Severity             account.Severity
+	ExpiresByPolicyOnly  bool // Oracle does not expire the password, so ExpiresAt comes from the policy alone
+	ExpiryFromAssumedAge bool // the password's age is assumed, so it may expire before ExpiresAt
+	OfDirectory          bool
+	OnlyProblem          bool // the expiry is the reason of the status, which proves that logins and modules work
+	NeedsNoReminder      bool // a rotation will replace the password, or it is out of use
+	Text                 string
+	RepairCommand        string // the shell command that renews the password, or empty
+	Mount                string
+	Name                 string
+	ServerURL            string
+	About                receiver.IntegrationInfo
 
 	alreadyReminded bool // the receiver has had the reminder for this day and threshold; set by planner.remindOfExpiries
 }
@@ -150,39 +150,39 @@ type PasswordDates struct {
 
 // Findings holds the problems that FindingsOf found in a snapshot.
 type Findings struct {
-	Incidents []Incident         // sorted by key
-	Expiries  []ExpiringPassword // sorted by key
-	Hosts     []Host
+	Incidents    []Incident         // sorted by key
+	Expiries     []ExpiringPassword // sorted by key
+	FailingHosts []FailingHost
 	// RoleChanges holds the last change of each user's roles.
 	RoleChanges []Incident
-	// InconclusiveKeys is the set of keys for which the snapshot cannot show that a problem is over. Either an unreachable host, a failing
+	// IncidentKeysToKeepOpen is the set of keys for which the snapshot cannot show that a problem is over. Either an unreachable host, a failing
 	// signer or an unreadable mount hides the state, or the state does not justify an incident yet. An earlier incident with such a key
 	// stays open.
-	InconclusiveKeys map[string]bool
+	IncidentKeysToKeepOpen map[string]bool
 	// ExplainedByDirectory is the set of integrations whose configuration trouble is that their directory's own password is expiring. The
 	// directory's reminders report that, so they get no incident. An earlier incident stays open only if its reason is configuration trouble.
 	ExplainedByDirectory map[string]bool
-	// UnreadMounts is the set of mounts that the agent has not read yet. Incidents recorded for them before a restart stay open.
-	UnreadMounts     map[string]bool
+	// NeverReadMounts is the set of mounts that the agent has not read yet. Incidents recorded for them before a restart stay open.
+	NeverReadMounts  map[string]bool
 	ConfiguredMounts map[string]bool
 	// EmptyMounts is the set of mounts that have been read, and have no integration.
 	EmptyMounts map[string]bool
 	// VerifiedAt holds the time of Oracle's latest answer that the state of an integration, directory or signer rests on, by key.
 	VerifiedAt map[string]time.Time
-	// States are the states of all integrations, directories and signers that exist, by key.
-	States map[string]string
+	// StatesByKey are the states of all integrations, directories and signers that exist, by key.
+	StatesByKey map[string]string
 	// PauseMessages holds the engine's message about each paused integration, by key. It says until when and why.
 	PauseMessages map[string]string
 	// PasswordDatesByKey holds the dates of each password that Oracle will expire, by key.
 	PasswordDatesByKey map[string]PasswordDates
 	// OnlyTokens is the set of integrations that have no password.
 	OnlyTokens map[string]bool
-	// Namespaces holds the Vault namespace in which the agent reads each mount, by mount.
-	Namespaces map[string]string
-	// Deadlines holds the password_end_date of each mount that has one, by mount.
-	Deadlines map[string]time.Time
+	// NamespaceByMount holds the Vault namespace in which the agent reads each mount, by mount.
+	NamespaceByMount map[string]string
+	// PasswordEndDateByMount holds the password_end_date of each mount that has one, by mount.
+	PasswordEndDateByMount map[string]time.Time
 
-	causeSharingIncidents []Incident // the incidents that a fault of the pod can cause, including those outside the scope
-	scope                 scope      // nil unless the findings were narrowed for a receiver
-	lastScope             scope      // the receiver's scope when messages were last planned
+	possiblePodFaultIncidents []Incident    // the incidents that a fault of the pod can cause, including those outside the scope
+	receiverScope             receiverScope // nil unless the findings were narrowed for a receiver
+	lastReceiverScope         receiverScope // the receiver's scope when messages were last planned
 }

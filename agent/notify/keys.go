@@ -14,8 +14,8 @@ func keyOf(kind, mount string, name ...string) string {
 
 func isIntegration(key string) bool { return strings.HasPrefix(key, "integration/") }
 
-// receiverKey returns the key of the incident of a failing receiver.
-func receiverKey(name string) string { return "receiver/" + name }
+// receiverIncidentKey returns the key of the incident of a failing receiver.
+func receiverIncidentKey(name string) string { return "receiver/" + name }
 
 // freeKey returns a key that has no open entry in the sent log, so that a new incident gets its own alert. The key is base if that is free,
 // and otherwise base with the lowest free number appended.
@@ -40,8 +40,8 @@ func (p *planner) openKeys(base string) (keys []string) {
 
 func sortedKeys[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }
 
-// hasKey reports whether sorted keys contain key.
-func hasKey(keys []string, key string) bool {
+// containsSorted reports whether sorted keys contain key.
+func containsSorted(keys []string, key string) bool {
 	_, found := slices.BinarySearch(keys, key)
 	return found
 }

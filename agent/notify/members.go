@@ -13,20 +13,20 @@ import (
 
 // Member is an integration, directory or signer in a group.
 type Member struct {
-	Key  string
-	Text string
+	IncidentKey string
+	Text        string
 	receiver.GroupMember
 }
 
 func memberOf(i Incident) Member {
 	return Member{
-		Key:  i.Key,
-		Text: i.Text,
+		IncidentKey: i.Key,
+		Text:        i.Text,
 		GroupMember: receiver.GroupMember{
 			Name:            i.Name,
 			State:           i.State,
 			Reason:          i.Reason,
-			RepairCommand:   i.Action,
+			RepairCommand:   i.RepairCommand,
 			IntegrationInfo: i.About,
 		},
 	}
@@ -49,7 +49,7 @@ func symptomsOf(incidents []Incident) (symptoms []estate.Symptom) {
 // keysOf returns the members' keys, sorted.
 func keysOf(members []Member) (keys []string) {
 	for _, member := range members {
-		keys = append(keys, member.Key)
+		keys = append(keys, member.IncidentKey)
 	}
 	slices.Sort(keys)
 	return keys
@@ -74,17 +74,17 @@ func sharedIntegrationInfo(members []Member) receiver.IntegrationInfo {
 	return receiver.IntegrationInfo{Owner: members[0].Owner}
 }
 
-// sharedAction returns the command that all members of a group have in common, or "" if they differ.
-func sharedAction(members []Member) string {
+// sharedRepairCommand returns the command that all members of a group have in common, or "" if they differ.
+func sharedRepairCommand(members []Member) string {
 	if len(members) == 0 || slices.ContainsFunc(members, func(m Member) bool { return m.RepairCommand != members[0].RepairCommand }) {
 		return ""
 	}
 	return members[0].RepairCommand
 }
 
-// sharedText returns the text of a message about several members. It begins with advice or, if that is empty, with the first member's text.
+// groupMessageText returns the text of a message about several members. It begins with advice or, if that is empty, with the first member's text.
 // The additional warnings of all members follow, because those warnings get no reminders of their own.
-func sharedText(advice string, members []Member) string {
+func groupMessageText(advice string, members []Member) string {
 	shared := advice
 	affected := map[string][]string{}
 	for _, member := range members {
@@ -128,10 +128,10 @@ func (p *planner) newMembersNeedMessage(e SentIncident, named, members []string)
 	// If an integration has just entered or left the receiver's scope, the team must learn at once which integrations its alert covers.
 	handover := slices.ContainsFunc(members, p.findings.enteredOrLeftScope) || slices.ContainsFunc(named, p.findings.enteredOrLeftScope)
 	tooSoon := elapsed(e.LastSentAt, p.now) < estate.CauseWindow && !handover
-	if p.quietFor(e.Severity) || tooSoon {
+	if p.waitsForQuietHoursEnd(e.Severity) || tooSoon {
 		return false
 	}
-	return slices.ContainsFunc(members, func(key string) bool { return !hasKey(named, key) })
+	return slices.ContainsFunc(members, func(key string) bool { return !containsSorted(named, key) })
 }
 
 // announceAgain announces an open incident again, in its thread. Unlike announce, it does not count that as a return of the
@@ -141,5 +141,5 @@ func (p *planner) announceAgain(i Incident) {
 	e.Thread = e.thread()
 	e = e.withNewID(e.BaseID).afterRepeatSent(i, p.now)
 	p.sentLog.Entries[i.Key] = e
-	p.messages = append(p.messages, messageOf(i, receiver.Trouble, e.ID, e.Thread, p.now))
+	p.messages = append(p.messages, messageOf(i, receiver.Trouble, e.OpeningMessageID, e.Thread, p.now))
 }

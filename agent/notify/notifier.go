@@ -64,7 +64,7 @@ type Notifier struct {
 
 	planMu          sync.Mutex // serializes calls of Notifier.QueueNewMessages; must be locked before mu
 	mountsDownSince MountDownTimes
-	selections      map[string]selection // by receiver, from the previous call of QueueNewMessages
+	selections      map[string]matchResult // by receiver, from the previous call of QueueNewMessages
 
 	mu               sync.Mutex // never held during planning or I/O
 	receiverSet      *receiverSet
@@ -75,7 +75,7 @@ type Notifier struct {
 	queueOverflowed  map[string]bool               // receivers whose queue has overflowed
 	failures         map[string]receiverFailure    // failed deliveries and probes, by receiver
 	probePassed      map[string]bool               // receivers that have passed a probe since the start
-	refreshFailures  map[string]refreshFailures    // failures to resend open messages, by receiver
+	resendFailures   map[string]resendFailures     // failures to resend open messages, by receiver
 }
 
 // receiverSet is the list of receivers from one configuration.
@@ -131,7 +131,7 @@ func New(options Options, receivers []Destination) (*Notifier, error) {
 		queueOverflowed:  map[string]bool{},
 		failures:         map[string]receiverFailure{},
 		probePassed:      map[string]bool{},
-		refreshFailures:  map[string]refreshFailures{},
+		resendFailures:   map[string]resendFailures{},
 	}
 
 	// Write at once, so that an unwritable folder is reported before the first incident.
@@ -152,7 +152,7 @@ func (n *Notifier) SetReceivers(receivers []Destination) {
 
 	removed := func(name string) bool { return n.receiverSet.wake[name] == nil }
 	maps.DeleteFunc(n.failures, func(name string, _ receiverFailure) bool { return removed(name) })
-	maps.DeleteFunc(n.refreshFailures, func(name string, _ refreshFailures) bool { return removed(name) })
+	maps.DeleteFunc(n.resendFailures, func(name string, _ resendFailures) bool { return removed(name) })
 }
 
 // Counts returns the message counts for every receiver and result, including zeros.
@@ -189,7 +189,7 @@ type receiverUpdate struct {
 	sentLog          SentLog
 	messages         []receiver.Message
 	messagesToResend []receiver.Message // what a receiver.Refresher is sent regularly
-	changed          bool               // the sent log has changed
+	sentLogChanged   bool               // the sent log has changed
 }
 
 // QueueNewMessages takes a snapshot and queues the new messages for every receiver. The monotonic reading of now measures how long a mount or a
@@ -210,7 +210,7 @@ func (n *Notifier) QueueNewMessages(now time.Time) {
 	var updates []receiverUpdate
 	for _, to := range set.receivers {
 		name := to.Settings.Name
-		own := findings.withScope(selections[name].scope, n.selections[name].scope)
+		own := findings.narrowedToScope(selections[name].scope, n.selections[name].scope)
 		updates = append(updates, n.updateFor(to, state, own, clock.Wall(now)))
 	}
 
@@ -228,7 +228,7 @@ func (n *Notifier) updateFor(to Destination, state State, findings Findings, now
 	box, known := state.Receivers[to.Settings.Name]
 	u := receiverUpdate{name: to.Settings.Name}
 	u.messages, u.sentLog = NextMessages(box.SentLog, findings, to.Settings, now)
-	u.changed = !known || !reflect.DeepEqual(box.SentLog, u.sentLog)
+	u.sentLogChanged = !known || !reflect.DeepEqual(box.SentLog, u.sentLog)
 	n.addNamespacesAndLinks(u.messages, findings)
 
 	if _, refreshes := to.Receiver.(receiver.Refresher); refreshes {
@@ -246,19 +246,19 @@ func (n *Notifier) enqueue(updates []receiverUpdate, now time.Time) {
 	for _, u := range updates {
 		names = append(names, u.name)
 	}
-	next := n.state.only(names)
+	next := n.state.withOnlyReceivers(names)
 
 	changed := len(next.Receivers) != len(n.state.Receivers)
 	hasMessages := false
 	for _, u := range updates {
-		box, replaced, lost := next.Receivers[u.name].with(u.messages)
+		box, replaced, lost := next.Receivers[u.name].withMessages(u.messages)
 		box.SentLog = u.sentLog
 		next.Receivers[u.name] = box
 		n.messagesToResend[u.name] = u.messagesToResend
 		n.count(u.name, Dropped, replaced+lost)
 		n.logOverflow(u.name, len(box.Pending), lost)
 
-		changed = changed || u.changed
+		changed = changed || u.sentLogChanged
 		hasMessages = hasMessages || len(u.messages) > 0
 	}
 
@@ -293,7 +293,7 @@ func (n *Notifier) logOverflow(name string, waiting, lost int) {
 // addNamespacesAndLinks adds the Vault namespace and the link to the status page to each message.
 func (n *Notifier) addNamespacesAndLinks(messages []receiver.Message, findings Findings) {
 	for i, m := range messages {
-		messages[i].Namespace = findings.Namespaces[m.Mount]
+		messages[i].Namespace = findings.NamespaceByMount[m.Mount]
 		if n.options.Link != nil {
 			messages[i].Link = n.options.Link(m.Mount, m.Name)
 		}

@@ -15,8 +15,8 @@ import (
 // This file divides the failing integrations, directories and signers of a host into outages. A host can have several, because one
 // integration can be unreachable for weeks. That integration must neither hide a later outage of the others nor keep it from ending.
 
-// outages returns the incidents of a host, one for each outage that has a failing member.
-func (p *planner) outages(host Host) []Incident {
+// hostOutageIncidents returns the incidents of a host, one for each outage that has a failing member.
+func (p *planner) hostOutageIncidents(host FailingHost) []Incident {
 	baseKey := keyOf("host", host.Mount, host.Name)
 	openKeys := p.openKeys(baseKey)
 
@@ -44,14 +44,14 @@ func (p *planner) outages(host Host) []Incident {
 // assignToOutages assigns the newcomers, which belong to no outage yet, to outages, and returns them by the outage's key. Each joins an
 // open outage that has its cause. If a newcomer that is known to be unreachable finds no such outage, all newcomers begin a new one. A
 // newcomer that is only suspected and finds none is left out, unless it is an integration whose host is unreachable for another team.
-func (p *planner) assignToOutages(host Host, newcomers []Incident, baseKey string, openKeys []string) map[string][]Incident {
+func (p *planner) assignToOutages(host FailingHost, newcomers []Incident, baseKey string, openKeys []string) map[string][]Incident {
 	assigned := map[string][]Incident{}
 	for _, i := range newcomers {
 		key, found := p.findEntry(openKeys, func(e SentIncident) bool { return p.joinsOutage(i, e) })
 		switch {
 		case found:
 			assigned[key] = append(assigned[key], i)
-		case !i.SuspectedUnreachable, isIntegration(i.Key) && host.failsForOtherTeam(i.Since):
+		case !i.SuspectedUnreachable, isIntegration(i.Key) && host.hasOtherTeamOutageAt(i.Since):
 			return map[string][]Incident{p.freeKey(baseKey): newcomers}
 		}
 	}
@@ -77,7 +77,7 @@ func (p *planner) joinsOutage(i Incident, e SentIncident) bool {
 
 // outage returns the incident for an outage of the given members of a host. Its advice is that of the most severe member, unless advice for
 // the whole pod applies.
-func (p *planner) outage(key string, host Host, members []Incident) Incident {
+func (p *planner) outage(key string, host FailingHost, members []Incident) Incident {
 	slices.SortStableFunc(members, func(a, z Incident) int { return estate.CompareSeverities(z.Severity, a.Severity) })
 	worst := members[0]
 	name := worst.Name
@@ -86,18 +86,18 @@ func (p *planner) outage(key string, host Host, members []Incident) Incident {
 	}
 
 	outage := Incident{
-		Key:      key,
-		State:    string(account.StateUnreachable),
-		Reason:   worst.Reason,
-		Severity: worst.Severity,
-		Title:    titleOf(name, string(account.StateUnreachable)),
-		Text:     worst.Text,
-		Mount:    host.Mount,
-		URL:      worst.URL,
-		Members:  membersOf(members),
+		Key:       key,
+		State:     string(account.StateUnreachable),
+		Reason:    worst.Reason,
+		Severity:  worst.Severity,
+		Title:     titleOf(name, string(account.StateUnreachable)),
+		Text:      worst.Text,
+		Mount:     host.Mount,
+		ServerURL: worst.ServerURL,
+		Members:   membersOf(members),
 	}
 	outage.About = sharedIntegrationInfo(outage.Members)
-	outage.Action = sharedAction(outage.Members)
+	outage.RepairCommand = sharedRepairCommand(outage.Members)
 
 	// The reason and the times come from the members that are known to be unreachable. If their reasons differ, the outage has none.
 	for _, i := range members {
@@ -108,7 +108,7 @@ func (p *planner) outage(key string, host Host, members []Incident) Incident {
 			outage.Reason = ""
 		}
 		outage.Since = earliest(outage.Since, i.Since)
-		outage.LatestOnsetAt = clock.Later(outage.LatestOnsetAt, p.startOf(i))
+		outage.LatestOnsetAt = clock.Later(outage.LatestOnsetAt, p.reasonBeganAt(i))
 	}
 
 	e := p.sentLog.Entries[key]
@@ -116,7 +116,7 @@ func (p *planner) outage(key string, host Host, members []Incident) Incident {
 
 	// An open outage keeps its higher severity while some members are only suspected, because their checks have yet to show that it is over.
 	wasWorse := e.isOpen() && estate.CompareSeverities(e.Severity, outage.Severity) > 0
-	if wasWorse && slices.ContainsFunc(members, isSuspected) {
+	if wasWorse && slices.ContainsFunc(members, isSuspectedUnreachable) {
 		outage.Severity = e.Severity
 	}
 	return outage
@@ -124,40 +124,40 @@ func (p *planner) outage(key string, host Host, members []Incident) Incident {
 
 // withPodAdvice returns the outage with the advice for the whole pod if that applies to a member, and otherwise unchanged. It applies if
 // the member is one of several integrations that wait after logins that Oracle did not answer.
-func (h Host) withPodAdvice(outage Incident, members []Incident) Incident {
+func (h FailingHost) withPodAdvice(outage Incident, members []Incident) Incident {
 	for n, i := range members {
 		if advice, applies := h.causes.PodAdvice(i.Symptom.Reason, []estate.Symptom{i.Symptom}); applies {
 			outage.Text = advice.Message
-			outage.Action = advice.Action
-			outage.Members[n].RepairCommand = advice.Action
+			outage.RepairCommand = advice.RepairCommand
+			outage.Members[n].RepairCommand = advice.RepairCommand
 			outage.HasPodAdvice = true
 		}
 	}
 	return outage
 }
 
-// failsForOtherTeam reports whether an integration outside the receiver's scope is unreachable on the host, and a failure at the given time
+// hasOtherTeamOutageAt reports whether an integration outside the receiver's scope is unreachable on the host, and a failure at the given time
 // can have the same cause.
-func (h Host) failsForOtherTeam(at time.Time) bool {
-	return h.latestOtherTeamIncident != nil && estate.Symptom{Began: at}.SharesEarlierCause(h.latestOtherTeamIncident.Since)
+func (h FailingHost) hasOtherTeamOutageAt(at time.Time) bool {
+	return h.latestOutOfScopeIncident != nil && estate.Symptom{Began: at}.SharesEarlierCause(h.latestOutOfScopeIncident.Since)
 }
 
 // withOtherTeamEvidence returns the outage completed from another team's integration that is unreachable for the same cause, if there is
 // one. members are the incidents in the outage, and e is its entry in the sent log.
-func (h Host) withOtherTeamEvidence(outage Incident, members []Incident, e SentIncident) Incident {
+func (h FailingHost) withOtherTeamEvidence(outage Incident, members []Incident, e SentIncident) Incident {
 	began := e.Since
 	if !e.isOpen() {
 		began = slices.MinFunc(members, func(a, z Incident) int { return a.Since.Compare(z.Since) }).Since
 	}
-	if !h.failsForOtherTeam(began) {
+	if !h.hasOtherTeamOutageAt(began) {
 		return outage
 	}
 
 	// The other team's integration counts like a member: it extends the time in which the next member can join the outage.
-	if !e.isOpen() || e.mayShareCauseWith(h.latestOtherTeamIncident.Symptom) {
+	if !e.isOpen() || e.mayShareCauseWith(h.latestOutOfScopeIncident.Symptom) {
 		outage.Title = titleOf(h.Name, outage.State)
 		outage.About = receiver.IntegrationInfo{Owner: outage.About.Owner}
-		outage.LatestOnsetAt = clock.Later(outage.LatestOnsetAt, h.latestOtherTeamIncident.Since)
+		outage.LatestOnsetAt = clock.Later(outage.LatestOnsetAt, h.latestOutOfScopeIncident.Since)
 	}
 
 	first := slices.IndexFunc(members, func(i Incident) bool { return isIntegration(i.Key) })
@@ -167,16 +167,16 @@ func (h Host) withOtherTeamEvidence(outage Incident, members []Incident, e SentI
 
 	// All members are only suspected, so none has advice about the outage yet. The other team's incident supplies the facts, but not its
 	// text, which may be about that team's user.
-	outage.Reason = h.latestOtherTeamIncident.Reason
-	outage.Severity = h.latestOtherTeamIncident.Severity
-	outage.Text = wording.OutageMessage(account.Reason(h.latestOtherTeamIncident.Reason), h.latestOtherTeamIncident.URL)
-	outage.Since = earliest(began, h.latestOtherTeamIncident.Since)
+	outage.Reason = h.latestOutOfScopeIncident.Reason
+	outage.Severity = h.latestOutOfScopeIncident.Severity
+	outage.Text = wording.OutageMessage(account.Reason(h.latestOutOfScopeIncident.Reason), h.latestOutOfScopeIncident.ServerURL)
+	outage.Since = earliest(began, h.latestOutOfScopeIncident.Since)
 
 	// A message shows the first member's command, so the first integration gets the command for a check and moves to the front.
 	lead := outage.Members[first]
 	lead.RepairCommand = shell.Mount(h.Mount).Write("check/" + lead.Name)
 	outage.Members = slices.Concat([]Member{lead}, outage.Members[:first], outage.Members[first+1:])
-	outage.Action = sharedAction(outage.Members)
+	outage.RepairCommand = sharedRepairCommand(outage.Members)
 	return outage
 }
 
@@ -184,14 +184,14 @@ func (h Host) withOtherTeamEvidence(outage Incident, members []Incident, e SentI
 // ever since.
 func (e SentIncident) hasAnnouncedMember(key string) bool {
 	if e.AnnouncedMembers == nil { // the entry was stored without AnnouncedMembers
-		return hasKey(e.OutageMembers, key)
+		return containsSorted(e.OutageMembers, key)
 	}
-	return hasKey(e.AnnouncedMembers, key)
+	return containsSorted(e.AnnouncedMembers, key)
 }
 
-// withMembersOf returns e updated with the current members of the outage i. A member that has recovered no longer counts as announced.
-func (e SentIncident) withMembersOf(i Incident) SentIncident {
-	named := slices.DeleteFunc(keysOf(i.Members), func(key string) bool { return !hasKey(e.OutageMembers, key) })
+// withCurrentAnnouncedMembers returns e updated with the current members of the outage i. A member that has recovered no longer counts as announced.
+func (e SentIncident) withCurrentAnnouncedMembers(i Incident) SentIncident {
+	named := slices.DeleteFunc(keysOf(i.Members), func(key string) bool { return !containsSorted(e.OutageMembers, key) })
 	if len(named) > 0 { // an empty list would be read back from disk as nil, which means all of OutageMembers
 		e.AnnouncedMembers = named
 	}
@@ -200,9 +200,9 @@ func (e SentIncident) withMembersOf(i Incident) SentIncident {
 	return e
 }
 
-// affectedKeysAfter returns the value of SentIncident.OutageMembers after a message about i: the members of i, and those that e has
+// mergedOutageMembers returns the value of SentIncident.OutageMembers after a message about i: the members of i, and those that e has
 // recorded if it is still open.
-func affectedKeysAfter(i Incident, e SentIncident) []string {
+func mergedOutageMembers(i Incident, e SentIncident) []string {
 	switch {
 	case !i.isGroup():
 		return nil

@@ -18,10 +18,10 @@ func stateProvesRecovery(earlier, current string) bool {
 	return current == string(account.StateOK) || loginRecovered
 }
 
-// outcomeFor returns the outcome of e for the integration, directory or signer with the key subject. It is "" if the problem is known to be
+// closeReasonFor returns the outcome of e for the integration, directory or signer with the key subject. It is "" if the problem is known to be
 // over, and otherwise says why the problem is no longer shown, as when the subject was deleted or paused.
-func (p *planner) outcomeFor(subject string, e SentIncident) receiver.CloseReason {
-	state, exists := p.findings.States[subject]
+func (p *planner) closeReasonFor(subject string, e SentIncident) receiver.CloseReason {
+	state, exists := p.findings.StatesByKey[subject]
 	switch {
 	case !exists:
 		return receiver.Deleted
@@ -59,7 +59,7 @@ func (p *planner) onlyExpiryRemains(subject string, e SentIncident) bool {
 
 // noLongerWatched reports whether one subject of e no longer has its problem because it is paused, deleted or outside the scope.
 func (p *planner) noLongerWatched(subject string, e SentIncident) bool {
-	outcome := p.outcomeFor(subject, e)
+	outcome := p.closeReasonFor(subject, e)
 	return outcome == receiver.Paused || outcome == receiver.Deleted || p.findings.excludes(subject)
 }
 
@@ -72,20 +72,20 @@ func (p *planner) leftScope(key string, e SentIncident) bool {
 	return !slices.ContainsFunc(subjects, func(subject string) bool { return !p.findings.excludes(subject) })
 }
 
-// outcome returns the outcome and the text of the message that ends an incident. The outcome is "" if the problem is known to be over.
-func (p *planner) outcome(key string, e SentIncident) (receiver.CloseReason, string) {
+// incidentCloseReason returns the outcome and the text of the message that ends an incident. The outcome is "" if the problem is known to be over.
+func (p *planner) incidentCloseReason(key string, e SentIncident) (receiver.CloseReason, string) {
 	switch {
 	case p.leftScope(key, e):
 		return receiver.Closed, "The problem may continue, but this receiver's match no longer selects it, as after a change of owner. " +
 			"Other receivers are told of it."
-	case e.State == StateReceiverFailing && p.findings.States[key] == "":
+	case e.State == StateReceiverFailing && p.findings.StatesByKey[key] == "":
 		return receiver.Closed, "The receiver was removed from the agent's configuration."
 	case e.State == StateReceiverFailing:
 		return "", "Notifications reach the receiver again."
 	case !p.findings.ConfiguredMounts[e.Mount]:
 		return receiver.Closed, "The agent does not monitor this mount any more, so it sends no further notifications about it."
 	case e.State == StatePasswordsEnding:
-		return p.deadlineOutcome(key, e)
+		return p.deadlineCloseReason(key, e)
 	case p.expiryReached(key, e):
 		return receiver.Closed, "The expiry date has been reached. If the password has expired, a separate notification says so."
 	case p.onlyOtherTeamsRecovered(key, e):
@@ -99,7 +99,7 @@ func (p *planner) outcome(key string, e SentIncident) (receiver.CloseReason, str
 	case key == keyOf("storage", e.Mount):
 		return "", "The engine no longer reports that results cannot be stored."
 	}
-	return p.subjectsOutcome(e.subjects(key), e)
+	return p.subjectsCloseReason(e.subjects(key), e)
 }
 
 // expiryReached reports whether e is a reminder that ends because its date has come, and not because the password was replaced.
@@ -110,10 +110,10 @@ func (p *planner) expiryReached(key string, e SentIncident) bool {
 	return !p.firstToExpire(e.subjects(key)).Expiry.After(p.now)
 }
 
-// subjectsOutcome returns the outcome and the text of the message that ends a problem of integrations, directories or signers. Only their
+// subjectsCloseReason returns the outcome and the text of the message that ends a problem of integrations, directories or signers. Only their
 // states can show that the problem is over, in which case the outcome is "".
-func (p *planner) subjectsOutcome(subjects []string, e SentIncident) (receiver.CloseReason, string) {
-	isOver := func(subject string) bool { return p.outcomeFor(subject, e) == "" }
+func (p *planner) subjectsCloseReason(subjects []string, e SentIncident) (receiver.CloseReason, string) {
+	isOver := func(subject string) bool { return p.closeReasonFor(subject, e) == "" }
 	mayWork := func(subject string) bool { return !p.current[subject].Symptom.RefusedAfterRelease }
 	unproven := slices.DeleteFunc(slices.Clone(subjects), isOver)
 	problem := problemName(e.State, e.Reason)
@@ -123,7 +123,7 @@ func (p *planner) subjectsOutcome(subjects []string, e SentIncident) (receiver.C
 	case len(subjects) == 0: // an outage that was stored without its members
 		return receiver.Closed, notKnown
 	case len(unproven) == len(subjects):
-		outcome, text := p.explainUnproven(unproven, e)
+		outcome, text := p.explainUnprovenRecovery(unproven, e)
 		return outcome, notKnown + " " + text
 	case len(unproven) > 0 && !slices.ContainsFunc(unproven, mayWork):
 		return receiver.PartlyResolved, fmt.Sprintf("The problem (%s) is over for %d of %d. Oracle still rejects the rest, which are reported separately.",
@@ -153,7 +153,7 @@ func (p *planner) recoveryText(subjects []string, e SentIncident) string {
 	case e.Reason == string(account.ReasonForeignFailedLogins):
 		over = "No other application's login has failed for a day"
 	}
-	switch state := p.findings.States[subjects[0]]; {
+	switch state := p.findings.StatesByKey[subjects[0]]; {
 	case len(subjects) > 1:
 		over += fmt.Sprintf(" for all %d", len(subjects))
 	case state != string(account.StateOK):
@@ -187,7 +187,7 @@ func expirySentence(first PasswordDates, subjects int, e SentIncident) string {
 // applicationsLogIn reports whether there are integrations among the subjects, and Oracle has accepted the last login of each.
 func (p *planner) applicationsLogIn(subjects []string) bool {
 	integrations := slices.DeleteFunc(slices.Clone(subjects), func(key string) bool { return !isIntegration(key) })
-	fails := func(key string) bool { return !account.State(p.findings.States[key]).LoginWorks() }
+	fails := func(key string) bool { return !account.State(p.findings.StatesByKey[key]).LoginWorks() }
 	return len(integrations) > 0 && !slices.ContainsFunc(integrations, fails)
 }
 
@@ -207,14 +207,14 @@ func (p *planner) firstToExpire(subjects []string) (first PasswordDates) {
 	return first
 }
 
-// explainUnproven returns the outcome and a sentence for subjects whose problem is not known to be over.
-func (p *planner) explainUnproven(subjects []string, e SentIncident) (receiver.CloseReason, string) {
+// explainUnprovenRecovery returns the outcome and a sentence for subjects whose problem is not known to be over.
+func (p *planner) explainUnprovenRecovery(subjects []string, e SentIncident) (receiver.CloseReason, string) {
 	// The first subject's outcome is used only if all subjects have the same outcome. The same holds for the engine's message about a pause.
 	first := subjects[0]
-	outcome := p.outcomeFor(first, e)
+	outcome := p.closeReasonFor(first, e)
 	pauseMessage := p.findings.PauseMessages[first]
 	for _, subject := range subjects {
-		if p.outcomeFor(subject, e) != outcome {
+		if p.closeReasonFor(subject, e) != outcome {
 			outcome = receiver.Closed
 		}
 		if p.findings.PauseMessages[subject] != pauseMessage {
@@ -230,14 +230,14 @@ func (p *planner) explainUnproven(subjects []string, e SentIncident) (receiver.C
 	case outcome == receiver.Deleted:
 		return outcome, "It was deleted from Vault."
 	}
-	return outcome, fmt.Sprintf("The state is %s.", withSpaces(p.findings.States[first]))
+	return outcome, fmt.Sprintf("The state is %s.", withSpaces(p.findings.StatesByKey[first]))
 }
 
 // stateCountsText returns a list such as "1 deleted, 2 paused".
 func (p *planner) stateCountsText(subjects []string) string {
 	counts := map[string]int{}
 	for _, subject := range subjects {
-		state, exists := p.findings.States[subject]
+		state, exists := p.findings.StatesByKey[subject]
 		if !exists {
 			state = string(receiver.Deleted)
 		} else if p.findings.excludes(subject) {

@@ -102,7 +102,7 @@ func TestProblemIsAnnouncedAtOnceAfterAPause(t *testing.T) {
 func TestLesserProblemSaysWhatBecameOfTheWorseOne(t *testing.T) {
 	t.Parallel()
 	foreign := func(s *estate.Status) {
-		s.Severity, s.Reason, s.AttemptsLeft = account.SeverityWarning, account.ReasonForeignFailedLogins, new(5)
+		s.Severity, s.Reason, s.AttemptsBeforeLockout = account.SeverityWarning, account.ReasonForeignFailedLogins, new(5)
 	}
 	for _, row := range []struct {
 		before, after []estate.Status

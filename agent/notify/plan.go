@@ -49,7 +49,7 @@ func NextMessages(sentLog SentLog, findings Findings, settings config.Receiver, 
 
 	// Select the incidents for this receiver. Its own failure is reported only to the others.
 	for _, incident := range p.incidents() {
-		if p.wants(incident.Severity) && incident.Key != receiverKey(settings.Name) && !p.coveredByExpiryReminders(incident) {
+		if p.wants(incident.Severity) && incident.Key != receiverIncidentKey(settings.Name) && !p.coveredByExpiryReminders(incident) {
 			p.current[incident.Key] = incident
 		}
 	}
@@ -62,10 +62,10 @@ func NextMessages(sentLog SentLog, findings Findings, settings config.Receiver, 
 	}
 	p.announceNew()
 
-	// followGroups must run after resolveEnded, because a group ends only when the sent log shows that all its members have left it.
+	// resolveOrUpdateGroups must run after resolveEnded, because a group ends only when the sent log shows that all its members have left it.
 	p.resolveEnded()
 	p.remindOfExpiries()
-	p.followGroups()
+	p.resolveOrUpdateGroups()
 	p.announceRoleChanges()
 
 	p.prune()
@@ -75,8 +75,8 @@ func NextMessages(sentLog SentLog, findings Findings, settings config.Receiver, 
 // incidents returns the current incidents, including emptied mounts and outages, which depend on the sent log.
 func (p *planner) incidents() []Incident {
 	all := slices.Concat(p.findings.Incidents, p.emptiedMountIncidents())
-	for _, host := range p.findings.Hosts {
-		all = append(all, p.outages(host)...)
+	for _, host := range p.findings.FailingHosts {
+		all = append(all, p.hostOutageIncidents(host)...)
 	}
 	return all
 }
@@ -97,7 +97,7 @@ func (p *planner) keepForeignFailureAlerts() {
 		// deleted or outside the scope.
 		i, current := p.current[key]
 		isWarning := e.isOpen() && e.Severity == account.SeverityWarning && e.Name != "" && !e.isExpiryReminder()
-		if !isWarning || p.findings.UnreadMounts[e.Mount] || i.Reason == reason || i.Severity == account.SeverityCritical || p.noLongerWatched(key, e) {
+		if !isWarning || p.findings.NeverReadMounts[e.Mount] || i.Reason == reason || i.Severity == account.SeverityCritical || p.noLongerWatched(key, e) {
 			continue
 		}
 
@@ -114,7 +114,7 @@ func (p *planner) keepForeignFailureAlerts() {
 		isNew := current && !announced && i.Reason != string(account.ReasonExpiring) // an expiry has its own reminders
 		if isNew {
 			e.SentAtByFingerprint = e.afterMessageSent(foreignFailuresFingerprint, e.ProblemGoneSince).SentAtByFingerprint
-		} else if !current && p.findings.States[key] == string(account.StateOK) && !e.flapping() {
+		} else if !current && p.findings.StatesByKey[key] == string(account.StateOK) && !e.flapping() {
 			e = e.withoutWarningHistory()
 		}
 		p.sentLog.Entries[key] = e
@@ -128,7 +128,7 @@ func (p *planner) keepForeignFailureAlerts() {
 func (p *planner) keepCriticalRemindersOpen() {
 	alerted := p.criticalAlerts()
 	for key, i := range p.current {
-		if i.InPlannedChange && alerted[key] && !p.sentLog.Entries[key].isCritical() {
+		if i.InPlannedChange && alerted[key] && !p.sentLog.Entries[key].isOpenCriticalProblem() {
 			p.keepAlertOpen(key)
 		}
 	}
@@ -139,8 +139,8 @@ func (p *planner) wants(severity account.Severity) bool {
 	return estate.CompareSeverities(severity, p.settings.MinSeverity) >= 0
 }
 
-// quietFor reports whether messages of this severity have to wait for the end of the receiver's quiet hours.
-func (p *planner) quietFor(severity account.Severity) bool {
+// waitsForQuietHoursEnd reports whether messages of this severity have to wait for the end of the receiver's quiet hours.
+func (p *planner) waitsForQuietHoursEnd(severity account.Severity) bool {
 	return p.quiet && severity != account.SeverityCritical
 }
 
@@ -159,29 +159,29 @@ func (p *planner) planIncident(i Incident) {
 	switch {
 	case e.replacesWarning(i) && p.stillExpiresOn(i.Key, e.ExpiryDate):
 		// The open critical expiry reminder covers this warning. If the warning remains after the password is replaced, it is announced again.
-	case p.quietFor(i.Severity):
+	case p.waitsForQuietHoursEnd(i.Severity):
 		// The message waits. The first call after the quiet hours decides whether it is still needed.
 	case p.needsPodAdviceUpdate(i):
 		p.unannounced = append(p.unannounced, i)
 	case known && e.hasAnnounced(i):
 		p.followUp(i, e)
-	case p.awaitsRestOfPod(i):
+	case p.awaitsPodRecovery(i):
 		// Wait for the pod's other integrations, so that one message lists all rotations that failed during the outage.
 	case e.inCooldownFor(i, p.now):
 		// The problem comes and goes, and was reported a moment ago.
-	case i.Severity != account.SeverityCritical && p.stateIsOutdated(i.Key, e):
+	case i.Severity != account.SeverityCritical && p.statusPredatesIncident(i.Key, e):
 		// The status is older than the open incident, as after a restore, so it does not show that the problem has become less severe.
 	default:
 		p.unannounced = append(p.unannounced, i)
 	}
 }
 
-// awaitsRestOfPod reports whether i is a failed rotation of an integration that has just recovered, while others on its pod are still failing.
-func (p *planner) awaitsRestOfPod(i Incident) bool {
+// awaitsPodRecovery reports whether i is a failed rotation of an integration that has just recovered, while others on its pod are still failing.
+func (p *planner) awaitsPodRecovery(i Incident) bool {
 	if i.Symptom.RotationFailure == account.NoFailure || elapsed(i.Since, p.now) >= estate.CauseWindow {
 		return false
 	}
-	return slices.ContainsFunc(p.findings.Hosts, func(h Host) bool { return h.Mount == i.Mount && h.Name == estate.PodOf(i.URL) })
+	return slices.ContainsFunc(p.findings.FailingHosts, func(h FailingHost) bool { return h.Mount == i.Mount && h.Name == estate.PodOf(i.ServerURL) })
 }
 
 // followUp adds the message that is due for an announced incident, if any. That is a report of a failed repair, the advice for the whole
@@ -198,8 +198,8 @@ func (p *planner) followUp(i Incident, e SentIncident) {
 	case i.State != StatePasswordsEnding && p.newMembersNeedMessage(e, e.OutageMembers, keysOf(i.Members)):
 		p.announceAgain(i)
 	case e.Group != "":
-		// A member gets no reminders of its own, because followGroups sends them for the whole group.
-	case i.hasExpiryReminders():
+		// A member gets no reminders of its own, because resolveOrUpdateGroups sends them for the whole group.
+	case i.usesExpiryReminderDays():
 		// Expiry reminders are sent on fixed days, by remindOfExpiries.
 	case i.State == StateMountEmpty:
 		// No reminder is sent, because somebody may have emptied the mount on purpose.
@@ -211,7 +211,7 @@ func (p *planner) followUp(i Incident, e SentIncident) {
 // reminderDue reports whether an open incident needs a reminder. Reminders wait during quiet hours.
 func (p *planner) reminderDue(e SentIncident) bool {
 	interval := p.settings.RepeatInterval
-	if e.State == string(estate.SignerCertificateExpiring) && !e.isCritical() {
+	if e.State == string(estate.SignerCertificateExpiring) && !e.isOpenCriticalProblem() {
 		interval = max(interval, certReminderInterval)
 	}
 	if e.Reason == string(account.ReasonClientSecretOld) {
@@ -232,8 +232,8 @@ func (p *planner) prune() {
 
 	today := isoDate(p.now)
 	maps.DeleteFunc(p.sentLog.Expiries, func(key string, r SentExpiryReminder) bool {
-		_, exists := p.findings.States[key]
-		deleted := !exists && !p.findings.UnreadMounts[r.Mount]
+		_, exists := p.findings.StatesByKey[key]
+		deleted := !exists && !p.findings.NeverReadMounts[r.Mount]
 		return r.ExpiryDate < today || deleted || p.findings.excludes(key)
 	})
 }

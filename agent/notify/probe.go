@@ -16,22 +16,22 @@ import (
 // probeID is the ID and the key of the message that stands for a probe.
 const probeID = "probe"
 
-// probeSchedule is the schedule of one receiver's probes.
-type probeSchedule struct {
-	to          receiver.Prober // nil if the receiver has no probe
+// receiverProbeSchedule is the schedule of one receiver's probes.
+type receiverProbeSchedule struct {
+	prober      receiver.Prober // nil if the receiver has no probe
 	nextProbeAt time.Time       // when the next probe is due; zero for the first
 }
 
 // pendingOrDueProbe returns the pending messages. If there are none and a probe is due, it returns a placeholder message for the probe.
-func (p probeSchedule) pendingOrDueProbe(pending []receiver.Message, now time.Time) []receiver.Message {
-	if p.to == nil || len(pending) > 0 || now.Before(p.nextProbeAt) {
+func (p receiverProbeSchedule) pendingOrDueProbe(pending []receiver.Message, now time.Time) []receiver.Message {
+	if p.prober == nil || len(pending) > 0 || now.Before(p.nextProbeAt) {
 		return pending
 	}
 	return []receiver.Message{{ID: probeID, ProblemKey: probeID}}
 }
 
 // capWaitAtNextProbe returns wait or the time until the next probe, whichever is shorter. A wait of zero counts as infinite.
-func (p probeSchedule) capWaitAtNextProbe(wait time.Duration, now time.Time) time.Duration {
+func (p receiverProbeSchedule) capWaitAtNextProbe(wait time.Duration, now time.Time) time.Duration {
 	if until := p.nextProbeAt.Sub(now); until > 0 && (wait == 0 || until < wait) {
 		return until
 	}
@@ -39,10 +39,10 @@ func (p probeSchedule) capWaitAtNextProbe(wait time.Duration, now time.Time) tim
 }
 
 // runProbe probes the named receiver and records the result. It returns the updated retry state.
-func (n *Notifier) runProbe(ctx context.Context, name string, p *probeSchedule, q retryState) retryState {
+func (n *Notifier) runProbe(ctx context.Context, name string, p *receiverProbeSchedule, q retryState) retryState {
 	probeCtx, cancel := context.WithTimeout(ctx, sendTimeout)
 	defer cancel()
-	err := p.to.Probe(probeCtx)
+	err := p.prober.Probe(probeCtx)
 	if ctx.Err() != nil {
 		return q
 	}
@@ -58,7 +58,7 @@ func (n *Notifier) runProbe(ctx context.Context, name string, p *probeSchedule, 
 	if err != nil {
 		n.count(name, Failed, 1)
 		if refused, ok := errors.AsType[*receiver.RefusedError](err); ok && refused.RecipientsDeferred {
-			n.failures[name] = before.afterDeferral(err, now)
+			n.failures[name] = before.afterDeferredProbe(err, now)
 		} else {
 			n.failures[name] = before.after(err, now)
 		}

@@ -21,7 +21,7 @@ var (
 	errRetryIn20Hours   = fmt.Errorf("tell: %w", &receiver.RefusedError{RetryAfter: 20 * time.Hour})
 )
 
-func msg(key, id string, kind receiver.Kind) receiver.Message {
+func msg(key, id string, kind receiver.MessageKind) receiver.Message {
 	return receiver.Message{ProblemKey: key, ID: id, Kind: kind}
 }
 
@@ -234,7 +234,7 @@ func TestOutboxKeepsNewestMessageAndResolutionPerKey(t *testing.T) {
 }
 
 // manyMessages returns n messages with different keys.
-func manyMessages(n int, kind receiver.Kind, severity account.Severity, prefix string) []receiver.Message {
+func manyMessages(n int, kind receiver.MessageKind, severity account.Severity, prefix string) []receiver.Message {
 	var all []receiver.Message
 	for i := range n {
 		m := msg(fmt.Sprint(prefix, i), fmt.Sprint(prefix, i, kind), kind)

@@ -17,35 +17,35 @@ const refreshBatchSize = 200
 // one by one. After more than maxRefreshFailuresInRow consecutive failures, the rest of the batch waits until the next round of resending.
 const maxRefreshFailuresInRow = 10
 
-// refreshState tracks the periodic resending of open incidents to one receiver. Each round resends all open incidents in batches. If one
+// incidentResendState tracks the periodic resending of open incidents to one receiver. Each round resends all open incidents in batches. If one
 // batch fails, the other batches are still sent, because the receiver would otherwise treat their incidents as resolved.
-type refreshState struct {
-	to                  receiver.Refresher // nil if the receiver needs no refresh
-	name                string
-	nextRoundAt         time.Time // start of the next round
-	remainingKeys       []string  // keys of the incidents still to be resent in this round
-	keysToSendSingly    int       // number of keys to send one by one, because their batch was refused
-	failedMessageCount  int       // number of messages that failed in this round
-	err                 error     // the last error
-	consecutiveFailures int       // consecutive failed requests
-	failureLogged       bool      // a failure has been logged since the last successful round
+type incidentResendState struct {
+	to                   receiver.Refresher // nil if the receiver needs no refresh
+	receiverName         string
+	nextRoundAt          time.Time // start of the next round
+	incidentKeysToResend []string  // keys of the incidents still to be resent in this round
+	keysToSendSingly     int       // number of keys to send one by one, because their batch was refused
+	failedMessageCount   int       // number of messages that failed in this round
+	err                  error     // the last error
+	consecutiveFailures  int       // consecutive failed requests
+	failureLogged        bool      // a failure has been logged since the last successful round
 }
 
-func newRefreshState(to Destination, now time.Time) refreshState {
+func newIncidentResendState(to Destination, now time.Time) incidentResendState {
 	refresher, wants := to.Receiver.(receiver.Refresher)
 	if !wants {
-		return refreshState{}
+		return incidentResendState{}
 	}
-	return refreshState{to: refresher, name: to.Settings.Name, nextRoundAt: now.Add(refresher.RefreshInterval())}
+	return incidentResendState{to: refresher, receiverName: to.Settings.Name, nextRoundAt: now.Add(refresher.RefreshInterval())}
 }
 
-// due reports whether a round of resending open incidents is in progress or should start now.
-func (r *refreshState) due(now time.Time) bool {
-	return r.to != nil && (len(r.remainingKeys) > 0 || !r.nextRoundAt.After(now))
+// isRoundDue reports whether a round of resending open incidents is in progress or should start now.
+func (r *incidentResendState) isRoundDue(now time.Time) bool {
+	return r.to != nil && (len(r.incidentKeysToResend) > 0 || !r.nextRoundAt.After(now))
 }
 
 // capWaitAtNextRound returns wait or the time until the next round of resending, whichever is shorter. A wait of zero counts as infinite.
-func (r *refreshState) capWaitAtNextRound(wait time.Duration, now time.Time) time.Duration {
+func (r *incidentResendState) capWaitAtNextRound(wait time.Duration, now time.Time) time.Duration {
 	if r.to == nil {
 		return wait
 	}
@@ -56,41 +56,41 @@ func (r *refreshState) capWaitAtNextRound(wait time.Duration, now time.Time) tim
 }
 
 // startRound begins a round in which each of the open messages is resent.
-func (r *refreshState) startRound(open []receiver.Message, now time.Time) {
+func (r *incidentResendState) startRound(open []receiver.Message, now time.Time) {
 	r.nextRoundAt = now.Add(r.to.RefreshInterval())
 	r.keysToSendSingly = 0
 	r.failedMessageCount = 0
 	r.consecutiveFailures = 0
 
 	for _, m := range open {
-		r.remainingKeys = append(r.remainingKeys, m.ProblemKey)
+		r.incidentKeysToResend = append(r.incidentKeysToResend, m.ProblemKey)
 	}
-	r.remainingKeys = slices.Compact(r.remainingKeys) // the messages are sorted by key, so duplicates are adjacent
+	r.incidentKeysToResend = slices.Compact(r.incidentKeysToResend) // the messages are sorted by key, so duplicates are adjacent
 }
 
 // takeNextBatch removes and returns the keys of the next batch.
-func (r *refreshState) takeNextBatch() []string {
-	size := min(len(r.remainingKeys), refreshBatchSize)
+func (r *incidentResendState) takeNextBatch() []string {
+	size := min(len(r.incidentKeysToResend), refreshBatchSize)
 	if r.keysToSendSingly > 0 {
 		size = 1
 		r.keysToSendSingly--
 	}
-	keys := r.remainingKeys[:size]
-	r.remainingKeys = r.remainingKeys[size:]
+	keys := r.incidentKeysToResend[:size]
+	r.incidentKeysToResend = r.incidentKeysToResend[size:]
 	return keys
 }
 
-// refresh resends the next batch of open incidents, starting over after the last batch. It skips incidents that have a pending message.
-func (n *Notifier) refresh(ctx context.Context, r *refreshState, pending []receiver.Message) {
+// resendOpenAlerts resends the next batch of open incidents, starting over after the last batch. It skips incidents that have a pending message.
+func (n *Notifier) resendOpenAlerts(ctx context.Context, r *incidentResendState, pending []receiver.Message) {
 	n.mu.Lock()
-	open := n.messagesToResend[r.name] // safe to share, because the slice is never modified
+	open := n.messagesToResend[r.receiverName] // safe to share, because the slice is never modified
 	n.mu.Unlock()
 
-	if len(r.remainingKeys) == 0 {
+	if len(r.incidentKeysToResend) == 0 {
 		r.startRound(open, clock.Monotonic())
 	}
-	if len(r.remainingKeys) == 0 { // nothing is open
-		n.setRefreshFailures(r.name, 0, nil)
+	if len(r.incidentKeysToResend) == 0 { // nothing is open
+		n.setRefreshFailures(r.receiverName, 0, nil)
 		return
 	}
 
@@ -113,7 +113,7 @@ func (n *Notifier) refresh(ctx context.Context, r *refreshState, pending []recei
 	// One bad message can fail a whole batch, so its keys return to the round, to be sent one by one.
 	refusal, refused := errors.AsType[*receiver.RefusedError](err)
 	if refused && len(keys) > 1 && len(batch) > 1 {
-		r.remainingKeys = slices.Concat(keys, r.remainingKeys)
+		r.incidentKeysToResend = slices.Concat(keys, r.incidentKeysToResend)
 		r.keysToSendSingly = len(keys)
 		return
 	}
@@ -122,7 +122,7 @@ func (n *Notifier) refresh(ctx context.Context, r *refreshState, pending []recei
 	failed := len(batch)
 	if refused && !refusal.Permanent && r.consecutiveFailures > maxRefreshFailuresInRow {
 		failed += r.keysToSendSingly
-		r.remainingKeys = r.remainingKeys[r.keysToSendSingly:]
+		r.incidentKeysToResend = r.incidentKeysToResend[r.keysToSendSingly:]
 		r.keysToSendSingly = 0
 	}
 	n.recordRefresh(r, failed, err)
@@ -155,11 +155,11 @@ func (n *Notifier) sendRefresh(ctx context.Context, to receiver.Refresher, batch
 }
 
 // recordRefresh records the result of resending a batch. It logs the first failure, and logs again once all batches succeed.
-func (n *Notifier) recordRefresh(r *refreshState, failed int, err error) {
-	log := n.options.Log.With("receiver", r.name)
+func (n *Notifier) recordRefresh(r *incidentResendState, failed int, err error) {
+	log := n.options.Log.With("receiver", r.receiverName)
 	if err != nil {
 		n.mu.Lock()
-		n.count(r.name, Failed, 1)
+		n.count(r.receiverName, Failed, 1)
 		n.mu.Unlock()
 
 		r.failedMessageCount += failed
@@ -172,10 +172,10 @@ func (n *Notifier) recordRefresh(r *refreshState, failed int, err error) {
 	}
 
 	// Only a finished round shows whether the receiver works.
-	if len(r.remainingKeys) > 0 {
+	if len(r.incidentKeysToResend) > 0 {
 		return
 	}
-	n.setRefreshFailures(r.name, r.failedMessageCount, r.err)
+	n.setRefreshFailures(r.receiverName, r.failedMessageCount, r.err)
 	if r.failureLogged && r.failedMessageCount == 0 {
 		r.failureLogged = false
 		log.Info("resending of open alerts recovered")

@@ -20,7 +20,7 @@ func RebuildAlertMessages(sentLog SentLog, findings Findings, now time.Time) []r
 	var messages []receiver.Message
 	for _, key := range sortedKeys(sentLog.Entries) {
 		e := sentLog.Entries[key]
-		for _, ending := range e.recentlyEnded(now, receiver.AlertClass{}) {
+		for _, ending := range e.recentlyEnded(now, receiver.AlertKindAndSeverity{}) {
 			messages = append(messages, p.rebuildEndedAlert(key, e, ending))
 		}
 		if m, open := p.rebuildAlert(key, e); open {
@@ -33,7 +33,7 @@ func RebuildAlertMessages(sentLog SentLog, findings Findings, now time.Time) []r
 // rebuildEndedAlert returns the message that resolved an alert, with the original end time.
 func (p *planner) rebuildEndedAlert(key string, e SentIncident, ending EndedAlert) receiver.Message {
 	m := p.resolvedMessage(key, e)
-	m.ReplacedAlert = ending.AlertClass
+	m.ReplacedAlert = ending.AlertKindAndSeverity
 	m.Time = ending.At
 
 	// If the incident is still open, the alert ended because one of another kind or severity replaced it.
@@ -46,7 +46,7 @@ func (p *planner) rebuildEndedAlert(key string, e SentIncident, ending EndedAler
 
 // rebuildAlert returns the message that keeps the alert of e open, and reports whether e has an alert that must be resent.
 func (p *planner) rebuildAlert(key string, e SentIncident) (receiver.Message, bool) {
-	leftToGroup := e.Group != "" && !e.announcedBefore(p.sentLog.Entries[e.Group])
+	leftToGroup := e.Group != "" && !e.announcedAloneBefore(p.sentLog.Entries[e.Group])
 	if e.Resolved || leftToGroup {
 		return receiver.Message{}, false
 	}
@@ -61,7 +61,7 @@ func (p *planner) rebuildAlert(key string, e SentIncident) (receiver.Message, bo
 	if e.isCriticalUnderRepair(i) {
 		i.Title = e.Title
 	}
-	return messageOf(i, receiver.Trouble, e.ID, e.Thread, p.now), true
+	return messageOf(i, receiver.Trouble, e.OpeningMessageID, e.Thread, p.now), true
 }
 
 // rebuildOpenIncident returns the incident of the open entry e. If the findings do not show it, it has only what the entry has recorded.
@@ -75,15 +75,15 @@ func (p *planner) rebuildOpenIncident(key string, e SentIncident) Incident {
 	}
 
 	return Incident{
-		Key:      key,
-		State:    e.State,
-		Severity: e.Severity,
-		Title:    e.Title,
-		Mount:    e.Mount,
-		Name:     e.Name,
-		About:    e.About,
-		URL:      e.URL,
-		Since:    e.Since,
+		Key:       key,
+		State:     e.State,
+		Severity:  e.Severity,
+		Title:     e.Title,
+		Mount:     e.Mount,
+		Name:      e.Name,
+		About:     e.About,
+		ServerURL: e.ServerURL,
+		Since:     e.Since,
 	}
 }
 
@@ -102,12 +102,12 @@ func (p *planner) rebuildReminder(key string, e SentIncident) (receiver.Message,
 	var m receiver.Message
 	if e.isGroup() {
 		m = p.groupReminderOf(remaining)
-		m.ServerURL = e.URL // the URL identifies the alert, so it must not change if the first member moves to another pod
+		m.ServerURL = e.ServerURL // the URL identifies the alert, so it must not change if the first member moves to another pod
 	} else {
 		m = p.expiryReminderOf(remaining[0])
 	}
 
-	m.ID = e.ID
+	m.ID = e.OpeningMessageID
 	m.ProblemKey = key
 	m.Thread = e.Thread
 	m.Severity = e.Severity

@@ -18,7 +18,7 @@ const checkResultTimeout = 2 * time.Minute
 // window that limits the operators' failed logins, and a period of checks.
 const criticalCheckResultTimeout = 3 * time.Hour
 
-// resolveEnded resolves the incidents that have disappeared. It leaves groups to followGroups.
+// resolveEnded resolves the incidents that have disappeared. It leaves groups to resolveOrUpdateGroups.
 func (p *planner) resolveEnded() {
 	for _, key := range sortedKeys(p.sentLog.Entries) {
 		e := p.sentLog.Entries[key]
@@ -53,7 +53,7 @@ func (p *planner) problemMayPersist(key string, e SentIncident) bool {
 	}
 
 	leftToDirectory := p.findings.ExplainedByDirectory[key] && e.Reason == string(account.ReasonConfigurationTrouble)
-	return p.findings.InconclusiveKeys[key] || leftToDirectory || p.findings.UnreadMounts[e.Mount] || p.stateIsOutdated(key, e)
+	return p.findings.IncidentKeysToKeepOpen[key] || leftToDirectory || p.findings.NeverReadMounts[e.Mount] || p.statusPredatesIncident(key, e)
 }
 
 // stillExpires reports whether e is a reminder or a warning of an expiry that still lies ahead. Such an entry stays open when a rotation
@@ -64,12 +64,12 @@ func (p *planner) stillExpires(key string, e SentIncident) bool {
 	}
 
 	isWarning := e.Reason == string(account.ReasonExpiring) && e.Severity != account.SeverityCritical
-	return isWarning && p.findings.States[key] == e.State
+	return isWarning && p.findings.StatesByKey[key] == e.State
 }
 
-// stateIsOutdated reports whether an integration, directory or signer of the open incident e was last verified before e began, as is the
+// statusPredatesIncident reports whether an integration, directory or signer of the open incident e was last verified before e began, as is the
 // case after Vault is restored from a snapshot. Such a state does not show that the problem is over.
-func (p *planner) stateIsOutdated(key string, e SentIncident) bool {
+func (p *planner) statusPredatesIncident(key string, e SentIncident) bool {
 	wrongClock := e.Since.After(p.now.Add(maxClockSkew))
 	if e.Resolved || !e.needsOracleAnswerToEnd() || wrongClock {
 		return false
@@ -104,20 +104,20 @@ func (p *planner) resolve(key string, e SentIncident) {
 // resolutionWaits reports whether the alert of e stays open for now, although its problem has disappeared.
 func (p *planner) resolutionWaits(key string, e SentIncident) bool {
 	if p.leftScope(key, e) {
-		return p.quietFor(e.Severity)
+		return p.waitsForQuietHoursEnd(e.Severity)
 	}
 
 	resolvedRecently := e.sentWithin(Cooldown, recentResolvedKey, p.now)
 	mayComeBack := e.flapping() && elapsed(e.ProblemGoneSince, p.now) < FlapCooldown
-	return p.quietFor(e.Severity) || resolvedRecently || mayComeBack || p.awaitsCheck(key, e)
+	return p.waitsForQuietHoursEnd(e.Severity) || resolvedRecently || mayComeBack || p.awaitsCheck(key, e)
 }
 
 // awaitsCheck reports whether the resolution of e should wait for a check: the problem has disappeared only recently, and an affected
 // integration, directory or signer has the state "unchecked".
 func (p *planner) awaitsCheck(key string, e SentIncident) bool {
-	unchecked := func(subject string) bool { return p.outcomeFor(subject, e) == receiver.Unchecked }
+	unchecked := func(subject string) bool { return p.closeReasonFor(subject, e) == receiver.Unchecked }
 	limit := checkResultTimeout
-	if e.isCritical() {
+	if e.isOpenCriticalProblem() {
 		limit = criticalCheckResultTimeout
 	}
 	return elapsed(e.ProblemGoneSince, p.now) < limit && slices.ContainsFunc(e.subjects(key), unchecked)
@@ -137,29 +137,29 @@ func (p *planner) resetCooldownIfUnwatched(key string, e SentIncident) SentIncid
 // resolvedMessage returns the message for the end of an incident.
 func (p *planner) resolvedMessage(key string, e SentIncident) receiver.Message {
 	m := receiver.Message{
-		ID:              e.ID + "/resolved",
+		ID:              e.OpeningMessageID + "/resolved",
 		Thread:          e.thread(),
 		ProblemKey:      key,
 		Kind:            receiver.Resolved,
 		Severity:        account.SeverityOK,
-		State:           p.findings.States[key],
+		State:           p.findings.StatesByKey[key],
 		Title:           e.Title,
 		OracleQuote:     e.QuotedOracleText,
 		Time:            p.now,
 		Since:           e.Since,
 		Mount:           e.Mount,
 		Name:            e.Name,
-		ServerURL:       e.URL,
+		ServerURL:       e.ServerURL,
 		MemberCount:     len(e.Members),
 		ReplacedAlert:   e.alert(),
 		IntegrationInfo: e.About,
 	}
-	m.CloseReason, m.Text = p.outcome(key, e)
+	m.CloseReason, m.Text = p.incidentCloseReason(key, e)
 
 	knownToBeOver := m.CloseReason == ""
 	if password, expires := p.findings.PasswordDatesByKey[key]; expires && knownToBeOver {
 		m.Expiry = &password.Expiry
-		m.ExpiryAssumed = password.DatesAssumed
+		m.ExpiryFromAssumedAge = password.DatesAssumed
 	}
 	return m
 }

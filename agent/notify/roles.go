@@ -34,35 +34,35 @@ func (f *Findings) addRoleChange(status estate.Status, now time.Time) {
 	}
 
 	// The hash distinguishes two changes within one second.
-	hash := sha256.Sum256(fmt.Append(nil, change.Account, change.Added, change.Removed))
+	hash := sha256.Sum256(fmt.Append(nil, change.Username, change.Added, change.Removed))
 	event := fmt.Sprintf("%d-%.4x", change.Time.Unix(), hash)
 
 	about := integrationInfoOf(status)
-	about.Username = change.Account // it may be the standby
+	about.Username = change.Username // it may be the standby
 	f.RoleChanges = append(f.RoleChanges, Incident{
-		Key:      keyOf("roles", status.Mount, status.Name, event),
-		State:    StateRolesChanged,
-		Severity: account.SeverityWarning,
-		Title:    fmt.Sprintf("%s: roles of %s changed", status.Name, change.Account),
-		Text:     text,
-		Since:    change.Time,
-		Mount:    status.Mount,
-		Name:     status.Name,
-		URL:      status.ServerURL,
-		About:    about,
+		Key:       keyOf("roles", status.Mount, status.Name, event),
+		State:     StateRolesChanged,
+		Severity:  account.SeverityWarning,
+		Title:     fmt.Sprintf("%s: roles of %s changed", status.Name, change.Username),
+		Text:      text,
+		Since:     change.Time,
+		Mount:     status.Mount,
+		Name:      status.Name,
+		ServerURL: status.ServerURL,
+		About:     about,
 	})
 }
 
 // announceRoleChanges announces each role change once. The same change of many users on a pod becomes one message.
 func (p *planner) announceRoleChanges() {
 	messages := slices.Clone(p.sentLog.DelayedRoleMessages)
-	sameChange := func(i Incident) string { return keyOf("roles", i.Mount, estate.PodOf(i.URL), i.Text) }
-	for _, batch := range batches(p.recordNewRoleChanges(), sameChange) {
+	sameChange := func(i Incident) string { return keyOf("roles", i.Mount, estate.PodOf(i.ServerURL), i.Text) }
+	for _, batch := range splitIntoMessageBatches(p.recordNewRoleChanges(), sameChange) {
 		i := batch[0]
 		if len(batch) > 1 {
 			i = p.mergeIncidents(batch)
 			i.Key = batch[0].Key + "/group"
-			i.Title = fmt.Sprintf("%s: roles of %d users changed", estate.PodOf(i.URL), len(batch))
+			i.Title = fmt.Sprintf("%s: roles of %d users changed", estate.PodOf(i.ServerURL), len(batch))
 		}
 		messages = append(messages, messageOf(i, receiver.Roles, i.Key, "", p.now))
 	}

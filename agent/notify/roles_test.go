@@ -32,7 +32,7 @@ func newRestartingPlanner(t *testing.T, to config.Receiver) func(n int, after ti
 }
 
 func gains(s *estate.Status) {
-	s.RolesChange = &estate.RolesChange{Time: start, Account: "GL_B", Added: []string{"ADMIN"}}
+	s.RolesChange = &estate.RolesChange{Time: start, Username: "GL_B", Added: []string{"ADMIN"}}
 }
 
 func loses(s *estate.Status) {

@@ -33,15 +33,15 @@ type SentIncident struct {
 	Severity    account.Severity         `json:"severity"`
 	Mount       string                   `json:"mount"`
 	Name        string                   `json:"name,omitempty"`
-	URL         string                   `json:"url,omitempty"`
+	ServerURL   string                   `json:"url,omitempty"`
 	About       receiver.IntegrationInfo `json:"about,omitzero"` // kept for the resolved message, as the integration may be deleted by then
 	Since       time.Time                `json:"since,omitzero"`
 	ExpiryDate  string                   `json:"day,omitempty"` // the date of the expiry, only if the entry was created for its reminder
 
 	// The alert and its thread.
 
-	ID               string       `json:"id"`                  // ID of the message that opened the incident
-	Thread           string       `json:"thread,omitempty"`    // ID of the first message about the problem, if that is not ID
+	OpeningMessageID string       `json:"id"`                  // ID of the message that opened the incident
+	Thread           string       `json:"thread,omitempty"`    // ID of the first message about the problem, if that is not OpeningMessageID
 	BaseID           string       `json:"base"`                // ID without the suffix for BaseIDReuseCount
 	BaseIDReuseCount int          `json:"turn,omitempty"`      // number of earlier messages with the same BaseID
 	Title            string       `json:"title"`               // title of the alert's first message, repeated in its resolved message
@@ -73,12 +73,12 @@ type SentIncident struct {
 
 // EndedAlert records when an alert ended.
 type EndedAlert struct {
-	receiver.AlertClass
+	receiver.AlertKindAndSeverity
 	At time.Time `json:"at"`
 }
 
 // isOpen reports whether e is an entry of the sent log whose problem is not resolved.
-func (e SentIncident) isOpen() bool { return e.ID != "" && !e.Resolved }
+func (e SentIncident) isOpen() bool { return e.OpeningMessageID != "" && !e.Resolved }
 
 // isGroup reports whether e is the entry of a group of incidents or passwords. That of an outage is not.
 func (e SentIncident) isGroup() bool { return len(e.Members) > 0 }
@@ -86,8 +86,8 @@ func (e SentIncident) isGroup() bool { return len(e.Members) > 0 }
 // isExpiryReminder reports whether e was created for the reminder of an expiry.
 func (e SentIncident) isExpiryReminder() bool { return e.ExpiryDate != "" }
 
-// isCritical reports whether e is an open critical incident, other than a reminder of an expiry.
-func (e SentIncident) isCritical() bool {
+// isOpenCriticalProblem reports whether e is an open critical incident, other than a reminder of an expiry.
+func (e SentIncident) isOpenCriticalProblem() bool {
 	return !e.Resolved && !e.isExpiryReminder() && e.Severity == account.SeverityCritical
 }
 
@@ -116,22 +116,22 @@ func (e SentIncident) subjects(key string) []string {
 }
 
 // alert returns the kind and severity with which the entry was last announced.
-func (e SentIncident) alert() receiver.AlertClass {
+func (e SentIncident) alert() receiver.AlertKindAndSeverity {
 	if e.isExpiryReminder() {
-		return receiver.AlertClass{Kind: receiver.Expiry, Severity: e.Severity}
+		return receiver.AlertKindAndSeverity{Kind: receiver.Expiry, Severity: e.Severity}
 	}
-	return receiver.AlertClass{Kind: receiver.Trouble, Severity: e.Severity}
+	return receiver.AlertKindAndSeverity{Kind: receiver.Trouble, Severity: e.Severity}
 }
 
 // endedAlertsIncluding returns a new value for e.EndedAlerts: the recently ended alerts, plus the given alert with now as its end time.
-func (e SentIncident) endedAlertsIncluding(alert receiver.AlertClass, now time.Time) []EndedAlert {
-	return append(e.recentlyEnded(now, alert), EndedAlert{AlertClass: alert, At: now})
+func (e SentIncident) endedAlertsIncluding(alert receiver.AlertKindAndSeverity, now time.Time) []EndedAlert {
+	return append(e.recentlyEnded(now, alert), EndedAlert{AlertKindAndSeverity: alert, At: now})
 }
 
 // replacedAlert returns the receiver's open alert that e replaces, or zero if there is none or e continues it.
-func (e SentIncident) replacedAlert(before SentIncident) receiver.AlertClass {
+func (e SentIncident) replacedAlert(before SentIncident) receiver.AlertKindAndSeverity {
 	if !before.hasOwnAlert() || before.alert() == e.alert() {
-		return receiver.AlertClass{}
+		return receiver.AlertKindAndSeverity{}
 	}
 	return before.alert()
 }
@@ -171,17 +171,17 @@ func (e SentIncident) needsOracleAnswerToEnd() bool {
 // isCriticalUnderRepair reports whether e is an open critical problem, and the current incident i is only a step in its repair: the wait
 // after an unlock, or a planned change.
 func (e SentIncident) isCriticalUnderRepair(i Incident) bool {
-	return (i.Reason == string(account.ReasonUnlockedWaiting) || i.InPlannedChange) && e.isCritical()
+	return (i.Reason == string(account.ReasonUnlockedWaiting) || i.InPlannedChange) && e.isOpenCriticalProblem()
 }
 
 // withUpdatesFrom returns e with what the current incident i changes without a message.
 func (e SentIncident) withUpdatesFrom(i Incident) SentIncident {
 	e.ProblemGoneSince = time.Time{}
 	if i.isGroup() {
-		e = e.withMembersOf(i)
+		e = e.withCurrentAnnouncedMembers(i)
 	} else {
 		e.About = i.About
-		e.URL = i.URL
+		e.ServerURL = i.ServerURL
 	}
 
 	// A step in the repair of a critical problem gets no message, but is recorded as announced. Whatever follows the step, such as the next
@@ -202,17 +202,17 @@ func (e SentIncident) afterReopening() SentIncident {
 	return e
 }
 
-// titleAndQuotationAfter returns Title and QuotedOracleText for e, which replaces the entry before. If the new message continues the alert
+// inheritedTitleAndQuote returns Title and QuotedOracleText for e, which replaces the entry before. If the new message continues the alert
 // of before, in the same thread and with the same severity, they keep their values. Otherwise they are the given title and quotation.
-func (e SentIncident) titleAndQuotationAfter(before SentIncident, title, quotation string, severity account.Severity) (string, string) {
+func (e SentIncident) inheritedTitleAndQuote(before SentIncident, title, quotation string, severity account.Severity) (string, string) {
 	if e.Thread != "" && before.hasOwnAlert() && before.Severity == severity {
 		return before.Title, before.QuotedOracleText
 	}
 	return title, quotation
 }
 
-// announcedBefore reports whether the member e was announced alone before its group was.
-func (e SentIncident) announcedBefore(group SentIncident) bool {
+// announcedAloneBefore reports whether the member e was announced alone before its group was.
+func (e SentIncident) announcedAloneBefore(group SentIncident) bool {
 	return e.AlsoAnnouncedAlone && e.ChangeSentAt.Before(group.ChangeSentAt)
 }
 
@@ -230,10 +230,10 @@ func (e SentIncident) replacesWarning(i Incident) bool {
 }
 
 // recentlyEnded returns the alerts that ended less than receiver.ResolvedResendPeriod ago. It omits alerts whose kind and severity equal except.
-func (e SentIncident) recentlyEnded(now time.Time, except receiver.AlertClass) []EndedAlert {
+func (e SentIncident) recentlyEnded(now time.Time, except receiver.AlertKindAndSeverity) []EndedAlert {
 	var recent []EndedAlert
 	for _, ending := range e.EndedAlerts {
-		if ending.AlertClass != except && elapsed(ending.At, now) < receiver.ResolvedResendPeriod {
+		if ending.AlertKindAndSeverity != except && elapsed(ending.At, now) < receiver.ResolvedResendPeriod {
 			recent = append(recent, ending)
 		}
 	}
@@ -270,13 +270,13 @@ func (e SentIncident) afterRepeatSent(i Incident, now time.Time) SentIncident {
 		e.AnnouncedMembers = union(e.announcedMemberKeys(), keysOf(i.Members))
 	} else { // an outage, or an incident without members
 		e.AnnouncedMembers = keysOf(i.Members)
-		e.OutageMembers = affectedKeysAfter(i, e)
+		e.OutageMembers = mergedOutageMembers(i, e)
 	}
 	return e
 }
 
 // thread returns the ID of the first message about the entry's problem.
-func (e SentIncident) thread() string { return cmp.Or(e.Thread, e.ID) }
+func (e SentIncident) thread() string { return cmp.Or(e.Thread, e.OpeningMessageID) }
 
 // openThread returns the ID of the first message about the entry's problem. It returns "" if the problem is over, so that the next problem
 // starts a thread of its own.
@@ -293,11 +293,11 @@ func (e SentIncident) withNewID(base string) SentIncident {
 	if e.BaseID != base {
 		e.BaseID = base
 		e.BaseIDReuseCount = 0
-		e.ID = base
+		e.OpeningMessageID = base
 		return e
 	}
 
 	e.BaseIDReuseCount++
-	e.ID = fmt.Sprintf("%s/t%d", base, e.BaseIDReuseCount)
+	e.OpeningMessageID = fmt.Sprintf("%s/t%d", base, e.BaseIDReuseCount)
 	return e
 }

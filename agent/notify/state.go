@@ -29,9 +29,9 @@ type Outbox struct {
 	Pending []receiver.Message `json:"pending,omitempty"` // the oldest first
 }
 
-// with returns the outbox with messages appended. It also returns how many pending messages were replaced by newer ones, and how
+// withMessages returns the outbox with messages appended. It also returns how many pending messages were replaced by newer ones, and how
 // many were lost because of MaxPending.
-func (b Outbox) with(messages []receiver.Message) (next Outbox, replaced, lost int) {
+func (b Outbox) withMessages(messages []receiver.Message) (next Outbox, replaced, lost int) {
 	if len(messages) == 0 {
 		return b, 0, 0
 	}
@@ -132,8 +132,8 @@ func (b Outbox) without(id string) Outbox {
 	return b
 }
 
-// only returns a copy of the state that contains only the named receivers.
-func (s State) only(names []string) State {
+// withOnlyReceivers returns a copy of the state that contains only the named receivers.
+func (s State) withOnlyReceivers(names []string) State {
 	next := State{Receivers: maps.Clone(s.Receivers)}
 	if next.Receivers == nil {
 		next.Receivers = map[string]Outbox{}

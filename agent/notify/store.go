@@ -81,15 +81,15 @@ func (n *Notifier) writeLoop(ctx context.Context) {
 			continue
 		}
 		began := clock.Monotonic()
-		n.write()
+		n.saveState()
 		took = time.Since(began)
 	}
 
-	n.write() // store changes that were made during the last write
+	n.saveState() // store changes that were made during the last write
 }
 
-// write stores the newest state. A failed write does not stop the delivery of messages.
-func (n *Notifier) write() {
+// saveState stores the newest state. A failed write does not stop the delivery of messages.
+func (n *Notifier) saveState() {
 	n.mu.Lock()
 	state := n.state
 	version := n.writeTracker.requestedVersion

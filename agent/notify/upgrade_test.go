@@ -26,8 +26,8 @@ func troubledEstate() estate.Snapshot {
 		return all
 	}
 	replaced := func(s *estate.Status) {
-		s.Action = "oracle-financials-agent change-password " + s.Name
-		s.PasswordReplaced = new(true)
+		s.RepairCommand = "oracle-financials-agent change-password " + s.Name
+		s.DirectoryHasNewerPassword = new(true)
 	}
 	ofDirectory := func(s *estate.Status) { s.Directory = "fusion" }
 
@@ -44,12 +44,12 @@ func troubledEstate() estate.Snapshot {
 		several("urgent", 1, expiring, expires(start.Add(2*day))),
 	)...)
 	snapshot.Mounts[0].Directories = []estate.Directory{{
-		Mount:  "m",
-		Name:   "fusion",
-		URL:    pod,
-		State:  account.DirectoryOK,
-		Action: "vault write -f m/directories/fusion/rotate",
-		Expiry: new(start.Add(10 * day)),
+		Mount:         "m",
+		Name:          "fusion",
+		URL:           pod,
+		State:         account.DirectoryOK,
+		RepairCommand: "vault write -f m/directories/fusion/rotate",
+		Expiry:        new(start.Add(10 * day)),
 	}}
 	return snapshot
 }
@@ -209,7 +209,7 @@ func clientProblems(after time.Duration) []estate.Status {
 	domainDown := func(s *estate.Status) {
 		s.Reason = account.ReasonDomainUnreachable
 		s.Severity = account.SeverityCritical
-		s.FailingURL = "https://idcs.example.com"
+		s.FailingDomainURL = "https://idcs.example.com"
 	}
 	for _, name := range []string{"silent-a", "silent-b"} {
 		statuses = append(statuses, integration(name, unreachable, 2, withClientSecret, domainDown, startingAt(-day)))
@@ -307,7 +307,7 @@ func TestStateOfReleaseKeepsAnAssumedExpiry(t *testing.T) {
 
 func checkAssumedExpiry(t *testing.T, o *office) {
 	t.Helper()
-	assumed := slices.DeleteFunc(o.Take("admins"), func(m receiver.Message) bool { return !m.ExpiryAssumed })
+	assumed := slices.DeleteFunc(o.Take("admins"), func(m receiver.Message) bool { return !m.ExpiryFromAssumedAge })
 
 	if len(assumed) != 1 || assumed[0].Name != "undated" || assumed[0].Kind != receiver.Expiry {
 		t.Errorf("the messages with an assumed expiry are %+v, want the reminder of undated", assumed)

@@ -35,9 +35,9 @@ func (f receiverFailure) after(err error, now time.Time) receiverFailure {
 // 15 minutes.
 const greylistingPeriod = 20 * time.Minute
 
-// afterDeferral returns f with one more probe that a mail server deferred. The fault shows at once, but the receiver is failing only if
+// afterDeferredProbe returns f with one more probe that a mail server deferred. The fault shows at once, but the receiver is failing only if
 // the deferrals outlast greylisting, or if it was down before.
-func (f receiverFailure) afterDeferral(err error, now time.Time) receiverFailure {
+func (f receiverFailure) afterDeferredProbe(err error, now time.Time) receiverFailure {
 	if f.probesDeferredSince.IsZero() {
 		f.probesDeferredSince = now
 	}
@@ -53,10 +53,10 @@ func (f receiverFailure) afterDeferral(err error, now time.Time) receiverFailure
 	return f
 }
 
-// refreshFailures counts the open incidents that could not be resent to a receiver.
-type refreshFailures struct {
+// resendFailures counts the open incidents that could not be resent to a receiver.
+type resendFailures struct {
 	receiverFailure
-	count int
+	incidentCount int
 }
 
 // Backlogs returns the backlog of every configured receiver, including empty ones.
@@ -73,8 +73,8 @@ func (n *Notifier) Backlogs() []Backlog {
 // backlog returns what waits for one receiver. The caller must hold n.mu.
 func (n *Notifier) backlog(name string) Backlog {
 	pending := n.state.Receivers[name].Pending
-	unrefreshed := n.refreshFailures[name]
-	backlog := Backlog{Receiver: name, Count: len(pending) + unrefreshed.count, Since: unrefreshed.since}
+	unrefreshed := n.resendFailures[name]
+	backlog := Backlog{Receiver: name, Count: len(pending) + unrefreshed.incidentCount, Since: unrefreshed.since}
 	if backlog.Count == 0 {
 		backlog.Since = n.failures[name].since // nothing is waiting, so any failure is that of a probe
 	}
@@ -99,9 +99,9 @@ func (n *Notifier) Snapshot() estate.Snapshot {
 
 // snapshotFor returns the snapshot of Options.Source, with the state of the notifications for the receivers in set added. It also returns
 // what their matches select in that snapshot.
-func (n *Notifier) snapshotFor(set *receiverSet) (estate.Snapshot, map[string]selection) {
+func (n *Notifier) snapshotFor(set *receiverSet) (estate.Snapshot, map[string]matchResult) {
 	snapshot := n.options.Source()
-	selections := set.matcher.apply(snapshot)
+	selections := set.matcher.selectionsByReceiver(snapshot)
 
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -118,7 +118,7 @@ func (n *Notifier) snapshotFor(set *receiverSet) (estate.Snapshot, map[string]se
 			Untested:          hasProbe && !n.probePassed[name],
 			MinSeverity:       to.Settings.MinSeverity,
 			Scope:             selections[name].scope,
-			EmptyMatchWarning: selections[name].fault,
+			EmptyMatchWarning: selections[name].emptyMatchWarning,
 		})
 	}
 
@@ -129,8 +129,8 @@ func (n *Notifier) snapshotFor(set *receiverSet) (estate.Snapshot, map[string]se
 // oldestFailure returns the failure of a receiver's deliveries or that of its refreshes, whichever began first. The caller must hold n.mu.
 func (n *Notifier) oldestFailure(name string) receiverFailure {
 	deliveries := n.failures[name]
-	refreshes := n.refreshFailures[name]
-	if refreshes.count > 0 && (deliveries.since.IsZero() || refreshes.since.Before(deliveries.since)) {
+	refreshes := n.resendFailures[name]
+	if refreshes.incidentCount > 0 && (deliveries.since.IsZero() || refreshes.since.Before(deliveries.since)) {
 		return refreshes.receiverFailure
 	}
 	return deliveries
@@ -141,8 +141,8 @@ func (n *Notifier) setRefreshFailures(name string, count int, err error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if count == 0 {
-		delete(n.refreshFailures, name)
+		delete(n.resendFailures, name)
 		return
 	}
-	n.refreshFailures[name] = refreshFailures{receiverFailure: n.refreshFailures[name].after(err, clock.Monotonic()), count: count}
+	n.resendFailures[name] = resendFailures{receiverFailure: n.resendFailures[name].after(err, clock.Monotonic()), incidentCount: count}
 }

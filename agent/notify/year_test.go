@@ -209,7 +209,7 @@ func TestYearWithThousandIntegrations(t *testing.T) {
 			to   notify.Destination
 			got  []receiver.Message
 		}{{"chat (from warnings on, quiet at night)", chatting, chat.messages()}, {"pager (critical only)", paging, pager.messages()}} {
-			kinds := map[receiver.Kind]int{}
+			kinds := map[receiver.MessageKind]int{}
 			busiest := map[int]int{}
 			r := newReader(t, person.to.Settings)
 			for _, m := range person.got {

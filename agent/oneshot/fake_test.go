@@ -40,7 +40,7 @@ func (f *fakeEngine) record(words ...string) int {
 	return n
 }
 
-func (f *fakeEngine) Report(ctx context.Context, mount, since, after string) (estate.ReportPage, error) {
+func (f *fakeEngine) ReadStatusReport(ctx context.Context, mount, since, after string) (estate.ReportPage, error) {
 	f.record("report", mount, since, after)
 	return f.report(ctx, mount, after)
 }

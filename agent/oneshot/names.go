@@ -36,7 +36,7 @@ func CorrectCase(ctx context.Context, e Engine, mounts, texts []string) []string
 	readAll := sync.OnceValue(func() []estate.Status { return estate.Snapshot{Mounts: Read(ctx, e, mounts)}.Statuses() })
 	texts = slices.Clone(texts)
 	for i, text := range texts {
-		name, err := split(mounts, text)
+		name, err := parseIntegrationRef(mounts, text)
 		searched := mounts
 		if name.Mount != "" {
 			searched = []string{name.Mount}
@@ -80,14 +80,14 @@ func (n IntegrationRef) Find(statuses []estate.Status) []IntegrationRef {
 // Ambiguous returns the error for a name that matches several integrations. The error lists those in found as alternatives.
 func Ambiguous(name string, found []IntegrationRef) error {
 	if found[0].Name != name {
-		return fmt.Errorf("no integration is named %s, and several differ only in letter case: use %s", name, alternatives(found))
+		return fmt.Errorf("no integration is named %s, and several differ only in letter case: use %s", name, joinNamesWithOr(found))
 	}
-	return fmt.Errorf("%s exists in several mounts: use %s", name, alternatives(found))
+	return fmt.Errorf("%s exists in several mounts: use %s", name, joinNamesWithOr(found))
 }
 
 // resolve returns the integration that text names. Without a mount in the text, it must exist in exactly one of the mounts.
 func resolve(ctx context.Context, e Engine, mounts []string, text string) (IntegrationRef, error) {
-	name, err := split(mounts, text)
+	name, err := parseIntegrationRef(mounts, text)
 	switch {
 	case err != nil || name.Mount != "":
 		return name, err
@@ -117,8 +117,8 @@ func resolve(ctx context.Context, e Engine, mounts []string, text string) (Integ
 	return IntegrationRef{}, Ambiguous(name.Name, found)
 }
 
-// split separates a name from its optional mount. Errors omit malformed text, which may be a secret typed by mistake.
-func split(mounts []string, text string) (IntegrationRef, error) {
+// parseIntegrationRef separates a name from its optional mount. Errors omit malformed text, which may be a secret typed by mistake.
+func parseIntegrationRef(mounts []string, text string) (IntegrationRef, error) {
 	at := strings.LastIndex(text, "/")
 	mount := strings.Trim(text[:max(at, 0)], "/")
 	name := text[at+1:]
@@ -135,7 +135,7 @@ func split(mounts []string, text string) (IntegrationRef, error) {
 	return IntegrationRef{mount, name}, nil
 }
 
-func alternatives(names []IntegrationRef) string {
+func joinNamesWithOr(names []IntegrationRef) string {
 	var texts []string
 	for _, name := range names {
 		texts = append(texts, name.Mount+"/"+name.Name)

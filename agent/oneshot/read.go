@@ -29,7 +29,7 @@ func readPages(ctx context.Context, e Engine, mount string) ([]estate.ReportPage
 	after := ""
 	rows := 0
 	for {
-		page, err := e.Report(ctx, mount, "", after)
+		page, err := e.ReadStatusReport(ctx, mount, "", after)
 		if err != nil {
 			return nil, err
 		}
@@ -38,15 +38,15 @@ func readPages(ctx context.Context, e Engine, mount string) ([]estate.ReportPage
 		rows += len(page.Statuses)
 		// Stop when the rows reach the total and the page is not full. The count alone could stop too early, because the total drops if
 		// someone deletes an integration that was already read.
-		if len(page.Statuses) == 0 || (engine.IsLast(page) && rows >= integrationCount(page)) {
+		if len(page.Statuses) == 0 || (engine.IsLast(page) && rows >= mountIntegrationCount(page)) {
 			return read, nil
 		}
 		after = page.Statuses[len(page.Statuses)-1].Name
 	}
 }
 
-// integrationCount returns the number of integrations in the mount.
-func integrationCount(page estate.ReportPage) int {
+// mountIntegrationCount returns the number of integrations in the mount.
+func mountIntegrationCount(page estate.ReportPage) int {
 	sum := 0
 	for _, n := range page.Counts {
 		sum += n

@@ -13,21 +13,21 @@ import (
 // rotationPollInterval is the interval at which Rotate polls the status of an unfinished rotation.
 const rotationPollInterval = 2 * time.Second
 
-// Outcome is how a rotation ended.
-type Outcome string
+// RotationOutcome is how a rotation ended.
+type RotationOutcome string
 
 // The outcomes.
 const (
-	Rotated    Outcome = "rotated"    // applications now get a new password
-	NotRotated Outcome = "nothing"    // the rotation failed, or changed nothing
-	Unresolved Outcome = "unresolved" // it is unknown which password is valid, and an operator must decide
-	Running    Outcome = "goes_on"    // the command stopped waiting, but the engine continues the rotation
+	Rotated    RotationOutcome = "rotated"    // applications now get a new password
+	NotRotated RotationOutcome = "nothing"    // the rotation failed, or changed nothing
+	Unresolved RotationOutcome = "unresolved" // it is unknown which password is valid, and an operator must decide
+	Running    RotationOutcome = "goes_on"    // the command stopped waiting, but the engine continues the rotation
 )
 
 // Rotation is the result of Rotate.
 type Rotation struct {
 	Status                   estate.Status
-	Outcome                  Outcome
+	Outcome                  RotationOutcome
 	CredentialVersionChanged bool // the credential's version is not the one from before the rotation
 }
 
@@ -59,20 +59,20 @@ func Rotate(ctx context.Context, e Engine, name IntegrationRef, report func(Rota
 			phase = s.RotationPhase
 			report(RotationProgress{Phase: phase})
 		}
-		return !awaitsOperator(s)
+		return !verificationAwaitsOperator(s)
 	}
 
 	// Keep polling through an outage or a failover of Vault.
 	status, err = AwaitRotation(ctx, e, name, status, rotationPollInterval, keepWaiting, engine.Unreachable, engine.Sealed, engine.StandbyNode)
 	return Rotation{
 		Status:                   status,
-		Outcome:                  OutcomeOf(before, status, hasToWait),
+		Outcome:                  RotationOutcomeOf(before, status, hasToWait),
 		CredentialVersionChanged: status.CredentialVersion != before.CredentialVersion,
 	}, err
 }
 
-// awaitsOperator reports whether the login that would verify the new password has to wait for an unlock or a release.
-func awaitsOperator(s estate.Status) bool {
+// verificationAwaitsOperator reports whether the login that would verify the new password has to wait for an unlock or a release.
+func verificationAwaitsOperator(s estate.Status) bool {
 	rotating := cmp.Or(s.Standby, &s)
 	return s.RotationPhase == account.PhaseUnverified && rotating.Held && (rotating.HeldUntil == nil || rotating.State == account.StateLocked)
 }
@@ -109,9 +109,9 @@ func outcomeOfError(ctx context.Context, e Engine, name IntegrationRef, report f
 	return Rotation{Status: now, Outcome: NotRotated}, nil
 }
 
-// OutcomeOf derives a rotation's outcome by comparing the current status with the status before the rotation. If the command had to wait for
+// RotationOutcomeOf derives a rotation's outcome by comparing the current status with the status before the rotation. If the command had to wait for
 // the rotation, a higher credential version does not prove success, because a person may have ended the rotation by storing a password.
-func OutcomeOf(before, now estate.Status, waited bool) Outcome {
+func RotationOutcomeOf(before, now estate.Status, waited bool) RotationOutcome {
 	switch {
 	case now.RotationPhase == account.PhaseUnresolved:
 		return Unresolved

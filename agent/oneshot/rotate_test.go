@@ -54,7 +54,7 @@ func TestRotate(t *testing.T) {
 	type answers []any // statuses or errors: of the first read, of the rotation, and of each poll
 	for name, test := range map[string]struct {
 		answers  answers
-		want     oneshot.Outcome
+		want     oneshot.RotationOutcome
 		wantErr  string
 		reported string
 		duration time.Duration
@@ -158,7 +158,7 @@ func TestRotate(t *testing.T) {
 					t.Errorf("error = %v, want %q", err, test.wantErr)
 				}
 
-				known := []oneshot.Outcome{oneshot.Rotated, oneshot.NotRotated, oneshot.Unresolved, oneshot.Running}
+				known := []oneshot.RotationOutcome{oneshot.Rotated, oneshot.NotRotated, oneshot.Unresolved, oneshot.Running}
 				if test.wantErr == "" && (result.Outcome != test.want || !slices.Contains(known, result.Outcome)) {
 					t.Errorf("outcome %s, want %s", result.Outcome, test.want)
 				}
@@ -178,7 +178,7 @@ func TestRotate(t *testing.T) {
 func TestRecordedRotationFailureIsNotRotated(t *testing.T) {
 	t.Parallel()
 	why := &engine.Fault{Kind: engine.Refused, Text: "nothing was rotated: the rules refused it (HTTP 400)"}
-	for stored, want := range map[string]oneshot.Outcome{
+	for stored, want := range map[string]oneshot.RotationOutcome{
 		"policy_refused: the rules refused it (HTTP 400)": oneshot.NotRotated,
 		"directory_refused: it may not":                   "", // the failure of an earlier rotation
 		"":                                                "",

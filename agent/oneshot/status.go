@@ -12,7 +12,7 @@ import (
 
 // Engine is the part of engine.Client that this package uses.
 type Engine interface {
-	Report(ctx context.Context, mount, since, after string) (estate.ReportPage, error)
+	ReadStatusReport(ctx context.Context, mount, since, after string) (estate.ReportPage, error)
 	Sweep(ctx context.Context, mount string, request engine.SweepRequest) (estate.SweepProgress, error)
 	Status(ctx context.Context, mount, name string) (estate.Status, error)
 	Check(ctx context.Context, mount, name string) (estate.Status, []string, error)

@@ -7,32 +7,32 @@ import (
 	"time"
 )
 
-// NotifyTestSchema identifies the JSON format of Deliveries.
+// NotifyTestSchema identifies the JSON format of ReceiverTestResults.
 const NotifyTestSchema = "oracle-financials.notify-test/v1"
 
-// Delivery is the result of sending a test message to a receiver.
-type Delivery struct {
+// ReceiverTestResult is the result of sending a test message to a receiver.
+type ReceiverTestResult struct {
 	Receiver     string `json:"name"`
 	Type         string `json:"type"`
 	Delivered    bool   `json:"delivered"`
 	ErrorMessage string `json:"message,omitempty"` // empty unless the delivery failed
 }
 
-// Deliveries holds the test results of all receivers.
-type Deliveries struct {
-	All []Delivery
+// ReceiverTestResults holds the test results of all receivers.
+type ReceiverTestResults struct {
+	All []ReceiverTestResult
 	Now time.Time
 }
 
 // ExitCode returns ExitOK if every receiver accepted its message, and otherwise ExitUnknown.
-func (d Deliveries) ExitCode() int {
+func (d ReceiverTestResults) ExitCode() int {
 	if d.deliveredCount() < len(d.All) {
 		return ExitUnknown
 	}
 	return ExitOK
 }
 
-func (d Deliveries) deliveredCount() int {
+func (d ReceiverTestResults) deliveredCount() int {
 	n := 0
 	for _, delivery := range d.All {
 		if delivery.Delivered {
@@ -43,13 +43,13 @@ func (d Deliveries) deliveredCount() int {
 }
 
 // Write writes the result of each receiver in format f.
-func (d Deliveries) Write(w io.Writer, f Format) error {
+func (d ReceiverTestResults) Write(w io.Writer, f Format) error {
 	if f == JSON {
 		return writeJSON(w, struct {
-			Schema    string     `json:"schema"`
-			Generated string     `json:"generated_time"`
-			Receivers []Delivery `json:"receivers"`
-		}{NotifyTestSchema, stamp(d.Now), d.All})
+			Schema    string               `json:"schema"`
+			Generated string               `json:"generated_time"`
+			Receivers []ReceiverTestResult `json:"receivers"`
+		}{NotifyTestSchema, formatRFC3339(d.Now), d.All})
 	}
 
 	var text strings.Builder

@@ -37,7 +37,7 @@ func TestStatusDocument(t *testing.T) {
 		t.Errorf("a number was changed in %s", text)
 	}
 
-	e.Faults = []output.Fault{{Mount: "og", Message: "away"}, {Mount: "of", Name: "xx", Message: "no such"}}
+	e.Faults = []output.FailedRequest{{Mount: "og", Message: "away"}, {Mount: "of", IntegrationName: "xx", Message: "no such"}}
 	faults := []any{map[string]any{"mount": "og", "message": "away"}, map[string]any{"mount": "of", "name": "xx", "message": "no such"}}
 	if diff := cmp.Diff(faults, decodeJSON(t, render(t, e, output.JSON, output.Style{}))["faults"]); diff != "" {
 		t.Error(diff)
@@ -124,7 +124,7 @@ ar              skip    paused   paused     -`
 func TestSweepAsJSON(t *testing.T) {
 	t.Parallel()
 	s := sampleSweep(t)
-	s.StatusAfter.Faults = []output.Fault{{Mount: "oh", Message: "away"}}
+	s.StatusAfter.Faults = []output.FailedRequest{{Mount: "oh", Message: "away"}}
 	s.Progresses[0].Results = s.Progresses[0].Results[1:3]
 	text := renderWith(t, func(w io.Writer, f output.Format) error { return s.Write(w, f, output.Style{}) }, output.JSON)
 
@@ -162,7 +162,7 @@ func TestSweepAsNagios(t *testing.T) {
 func TestSweepWithoutReadableMountIsUnknown(t *testing.T) {
 	t.Parallel()
 	s := sampleSweep(t)
-	s.StatusAfter.Statuses, s.StatusAfter.Faults = nil, []output.Fault{{Mount: "of", Message: "away"}}
+	s.StatusAfter.Statuses, s.StatusAfter.Faults = nil, []output.FailedRequest{{Mount: "of", Message: "away"}}
 	text := renderWith(t, func(w io.Writer, f output.Format) error { return s.Write(w, f, output.Style{}) }, output.JSON)
 	if got := decodeJSON(t, text)["severity"]; got != "unknown" {
 		t.Errorf("the severity is %v", got)

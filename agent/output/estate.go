@@ -10,20 +10,20 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// Fault is a failed request for a mount or an integration.
-type Fault struct {
-	Mount   string `json:"mount"`
-	Name    string `json:"name,omitempty"`   // empty if the whole mount failed
-	Message string `json:"message"`          // what went wrong, and what to do about it
-	Action  string `json:"action,omitempty"` // the repair as a shell command
+// FailedRequest is a failed request for a mount or an integration.
+type FailedRequest struct {
+	Mount           string `json:"mount"`
+	IntegrationName string `json:"name,omitempty"`   // empty if the whole mount failed
+	Message         string `json:"message"`          // what went wrong, and what to do about it
+	RepairCommand   string `json:"action,omitempty"` // the repair as a shell command
 
-	NoResult bool `json:"no_result,omitempty"` // the engine answered, but the requested check verified nothing
+	CheckInconclusive bool `json:"no_result,omitempty"` // the engine answered, but the requested check verified nothing
 }
 
 // StatusView holds the statuses and errors that a command prints.
 type StatusView struct {
 	Statuses  []estate.Status
-	Faults    []Fault
+	Faults    []FailedRequest
 	Mounts    []string // the configured mounts; if there are several, names are prefixed with their mount
 	Namespace string   // the Vault namespace of the mounts, or ""
 	Now       time.Time
@@ -33,16 +33,16 @@ type StatusView struct {
 	// integrations of the mounts.
 	Causes estate.Causes
 
-	TroubledServices    []estate.ServiceStatus // the directories and signers in trouble
-	ServicesSetExitCode bool                   // TroubledServices affect the exit code; otherwise they are only shown
+	TroubledServices    []estate.SignerOrDirectoryStatus // the directories and signers in trouble
+	ServicesSetExitCode bool                             // TroubledServices affect the exit code; otherwise they are only shown
 
 	// Deadlines holds the dates on which Oracle may end password logins, for all integrations of the mounts. Only the notes below the
 	// table mention them, and they do not affect the exit code.
-	Deadlines []estate.Deadline
+	Deadlines []estate.PasswordLoginDeadline
 
-	// Reminders lists the passwords and certificates whose expiry is urgent. Any reminder makes the result critical, whatever the
+	// CriticalReminders lists the passwords and certificates whose expiry is urgent. Any reminder makes the result critical, whatever the
 	// severity of the entry that it is about.
-	Reminders []estate.Reminder
+	CriticalReminders []estate.Reminder
 }
 
 // Style describes the capabilities of a terminal. The zero value suits a file.
@@ -69,7 +69,7 @@ func (e StatusView) ExitCode() int { return exitCodeOf(e.severity()) }
 // severity returns the worst severity. If a request failed, it returns "unknown" in place of "ok" or "warning", because the status
 // that could not be read may be critical.
 func (e StatusView) severity() account.Severity {
-	if len(e.Reminders) > 0 {
+	if len(e.CriticalReminders) > 0 {
 		return account.SeverityCritical
 	}
 

@@ -36,7 +36,7 @@ func TestExitCodeFollowsWorstSeverity(t *testing.T) {
 				t.Errorf("exit code of the estate %d, want %d", got, test.want)
 			}
 
-			faulty := output.StatusView{Statuses: statuses, Faults: []output.Fault{{Mount: "m", Message: "away"}}}
+			faulty := output.StatusView{Statuses: statuses, Faults: []output.FailedRequest{{Mount: "m", Message: "away"}}}
 			if got := faulty.ExitCode(); got != test.withFault {
 				t.Errorf("exit code %d beside a mount that could not be asked, want %d", got, test.withFault)
 			}

@@ -45,8 +45,8 @@ func (h History) Write(w io.Writer, format Format, style Style) error {
 // eventRow returns the row for an event, with the state after it.
 func eventRow(e estate.Event) row {
 	kind := string(e.Kind)
-	if e.Result != "" {
-		kind += " (" + e.Result + ")"
+	if e.RotationResult != "" {
+		kind += " (" + e.RotationResult + ")"
 	}
 
 	cells := []string{
@@ -56,7 +56,7 @@ func eventRow(e estate.Event) row {
 		string(e.Reason),
 		e.Actor,
 		strconv.FormatInt(e.CredentialVersion, 10),
-		e.Account,
+		e.Username,
 		estate.RolesChange{Added: e.RolesAdded, Removed: e.RolesRemoved}.String(),
 	}
 	for i, cell := range cells {

@@ -18,12 +18,12 @@ const (
 )
 
 type statusDocument struct {
-	Schema          string                       `json:"schema"`
-	Generated       string                       `json:"generated_time"`
-	Integrations    []map[string]json.RawMessage `json:"integrations"`
-	Faults          []Fault                      `json:"faults,omitempty"`
-	Problems        []problemDocument            `json:"shared_problems,omitempty"`  // problems of two or more integrations
-	ServiceProblems []estate.ServiceStatus       `json:"service_problems,omitempty"` // directories and signers in trouble
+	Schema          string                           `json:"schema"`
+	Generated       string                           `json:"generated_time"`
+	Integrations    []map[string]json.RawMessage     `json:"integrations"`
+	Faults          []FailedRequest                  `json:"faults,omitempty"`
+	SharedProblems  []problemDocument                `json:"shared_problems,omitempty"`  // problems of two or more integrations
+	ServiceProblems []estate.SignerOrDirectoryStatus `json:"service_problems,omitempty"` // directories and signers in trouble
 }
 
 type problemDocument struct {
@@ -38,7 +38,7 @@ type problemDocument struct {
 func (e StatusView) writeJSON(w io.Writer) error {
 	document := statusDocument{
 		Schema:          StatusSchema,
-		Generated:       stamp(e.Now),
+		Generated:       formatRFC3339(e.Now),
 		Integrations:    []map[string]json.RawMessage{},
 		Faults:          e.Faults,
 		ServiceProblems: e.TroubledServices,
@@ -69,7 +69,7 @@ func (e StatusView) writeJSON(w io.Writer) error {
 		for _, s := range p {
 			problem.Names = append(problem.Names, s.Name)
 		}
-		document.Problems = append(document.Problems, problem)
+		document.SharedProblems = append(document.SharedProblems, problem)
 	}
 
 	return writeJSON(w, document)
@@ -99,4 +99,4 @@ func writeJSON(w io.Writer, document any) error {
 	return encoder.Encode(document)
 }
 
-func stamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
+func formatRFC3339(t time.Time) string { return t.UTC().Format(time.RFC3339) }

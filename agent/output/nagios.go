@@ -34,8 +34,8 @@ func (e StatusView) writeNagios(w io.Writer, more []string) error {
 	var details []string
 	for _, s := range e.TroubledServices {
 		details = append(details, fmt.Sprintf("%s is %s (%s): %s", e.label(s.Mount, s.Path()), s.State, s.Severity, s.Message))
-		if s.Action != "" {
-			details = append(details, nagiosLine(line{text: s.Action, command: true}, s.Mount))
+		if s.RepairCommand != "" {
+			details = append(details, nagiosLine(explanationLine{text: s.RepairCommand, command: true}, s.Mount))
 		}
 	}
 
@@ -48,14 +48,14 @@ func (e StatusView) writeNagios(w io.Writer, more []string) error {
 		for _, line := range e.explain(p) {
 			lines = append(lines, nagiosLine(line, p[0].Mount, p[0].Name))
 		}
-		lines[0] = fmt.Sprintf("%s %s %s (%s, %s): %s", e.subject(p), verb, p[0].State, p[0].Severity, p[0].Reason, lines[0])
+		lines[0] = fmt.Sprintf("%s %s %s (%s, %s): %s", e.affectedIntegrationsText(p), verb, p[0].State, p[0].Severity, p[0].Reason, lines[0])
 		details = append(details, lines...)
 	}
 
 	for _, fault := range e.Faults {
 		details = append(details, e.faultText(fault))
-		if fault.Action != "" {
-			details = append(details, nagiosLine(line{text: fault.Action, command: true}, fault.Mount, fault.Name))
+		if fault.RepairCommand != "" {
+			details = append(details, nagiosLine(explanationLine{text: fault.RepairCommand, command: true}, fault.Mount, fault.IntegrationName))
 		}
 	}
 
@@ -64,7 +64,7 @@ func (e StatusView) writeNagios(w io.Writer, more []string) error {
 		details = append(details, note.text)
 	}
 
-	first := fmt.Sprintf("%s - %s | %s\n", nagiosStatusPrefix(e.ExitCode()), clipBytes(nagiosText(e.headline()), headlineBytes), e.perfData())
+	first := fmt.Sprintf("%s - %s | %s\n", nagiosStatusPrefix(e.ExitCode()), clipBytes(nagiosText(e.nagiosSummaryText()), headlineBytes), e.perfData())
 	_, err := io.WriteString(w, first+nagiosLongText(details, outputBytes-len(first)))
 	return err
 }
@@ -74,7 +74,7 @@ const nagiosSpecial = "|;`~$&'\"<>\\"
 
 // nagiosLine returns the text of a line about a mount or an integration. If the line is a command that is too long, or has characters that
 // Nagios would alter, it substitutes the agent's status command, which prints the original command.
-func nagiosLine(l line, mount string, name ...string) string {
+func nagiosLine(l explanationLine, mount string, name ...string) string {
 	if !l.command {
 		return l.text
 	}
@@ -135,11 +135,11 @@ func nagiosStatusPrefix(code int) string {
 // nagiosText returns text as one printable line. It replaces "|", which Nagios reads as the start of the performance data.
 func nagiosText(text string) string { return strings.ReplaceAll(printableLine(text), "|", "/") }
 
-// headline returns the text of the summary line: urgent expiries, problems, failed requests and services in trouble.
-func (e StatusView) headline() string {
+// nagiosSummaryText returns the text of the summary line: urgent expiries, problems, failed requests and services in trouble.
+func (e StatusView) nagiosSummaryText() string {
 	var parts []string
-	if len(e.Reminders) > 0 {
-		parts = append(parts, fmt.Sprintf("%d expiring within %d days", len(e.Reminders), estate.UrgentDays))
+	if len(e.CriticalReminders) > 0 {
+		parts = append(parts, fmt.Sprintf("%d expiring within %d days", len(e.CriticalReminders), estate.UrgentDays))
 	}
 
 	counts := e.tally()
@@ -151,7 +151,7 @@ func (e StatusView) headline() string {
 
 	if len(e.Faults) > 0 {
 		what := "cannot be read: "
-		if e.Faults[0].NoResult {
+		if e.Faults[0].CheckInconclusive {
 			what = "not verified: "
 		}
 		parts = append(parts, what+e.faultText(e.Faults[0]))
@@ -181,11 +181,11 @@ func (e StatusView) urgentNames(n int) string {
 	return shortList(names, maxHeadlineNames)
 }
 
-func (e StatusView) faultText(f Fault) string {
-	if f.Name == "" {
+func (e StatusView) faultText(f FailedRequest) string {
+	if f.IntegrationName == "" {
 		return printableLine(f.Mount) + ": " + printableLine(f.Message)
 	}
-	return e.label(f.Mount, f.Name) + ": " + printableLine(f.Message)
+	return e.label(f.Mount, f.IntegrationName) + ": " + printableLine(f.Message)
 }
 
 // perfData returns the performance data: the count of each severity, and the days until each known password expiry.
@@ -204,7 +204,7 @@ func (e StatusView) perfData() string {
 	for _, s := range e.Statuses { // not sorted by urgency, because graphs need a stable order
 		// A negative number of days is critical, unless Oracle does not expire the password.
 		critical := "0:" // the Nagios threshold for under 0
-		if s.MaxAgeUnenforced() {
+		if s.ExpiresByPolicyOnly() {
 			critical = ""
 		}
 		if s.ExpiryDays != nil {

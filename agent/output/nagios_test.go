@@ -14,7 +14,7 @@ import (
 
 func TestHeadline(t *testing.T) {
 	t.Parallel()
-	away := []output.Fault{{Mount: "og", Message: "Vault is sealed: unseal it."}}
+	away := []output.FailedRequest{{Mount: "og", Message: "Vault is sealed: unseal it."}}
 	ok := several(t, 2, account.SeverityOK, account.StateOK)
 	locked := status(t, "of", "gl", account.SeverityCritical, account.StateLocked, "")
 	expiring := status(t, "of", "ap", account.SeverityWarning, account.StateExpiring, "")
@@ -39,7 +39,7 @@ func TestHeadline(t *testing.T) {
 			"UNKNOWN - cannot be read: og: Vault is sealed: unseal it.; and 1 more",
 		},
 		"an unknown name": {
-			output.StatusView{Mounts: []string{"of"}, Faults: []output.Fault{{Mount: "of", Name: "xx", Message: "no such"}}},
+			output.StatusView{Mounts: []string{"of"}, Faults: []output.FailedRequest{{Mount: "of", IntegrationName: "xx", Message: "no such"}}},
 			"UNKNOWN - cannot be read: xx: no such",
 		},
 		"critical and an unreadable mount": {
@@ -133,7 +133,7 @@ func TestNagiosOutputFitsIn8KB(t *testing.T) {
 		"in another alphabet":       {90, "интеграция-%03d", strings.Repeat("Учётная запись заблокирована. ", 40), true},
 		"a very long message":       {1, "gl-%03d", strings.Repeat("x", 9000), true},
 	} {
-		e := output.StatusView{Faults: []output.Fault{{Mount: "og", Message: strings.Repeat("é", 5000)}}}
+		e := output.StatusView{Faults: []output.FailedRequest{{Mount: "og", Message: strings.Repeat("é", 5000)}}}
 		for i := range row.n {
 			s := status(t, "m", fmt.Sprintf(row.name, i), account.SeverityCritical, account.StateRejected, `"days_until_expiry":23`)
 			s.Message = row.message
@@ -174,7 +174,7 @@ func TestNagiosLongText(t *testing.T) {
 	t.Parallel()
 	e := sampleEstate(t)
 	e.Statuses[0].Message, e.Statuses[2].Message = "never shown", "Do | this\nand that."
-	e.Faults = []output.Fault{{Mount: "og", Message: "away | far"}}
+	e.Faults = []output.FailedRequest{{Mount: "og", Message: "away | far"}}
 
 	_, long, _ := strings.Cut(render(t, e, output.Nagios, output.Style{}), "\n")
 	want := "ap is expired (critical, why): Do / this and that.\n" +
@@ -204,7 +204,7 @@ func FuzzNagios(f *testing.F) {
 	f.Add("a|b'=\n", "\x1b|", "'", "|\n|", -1, int64(-1))
 	f.Fuzz(func(t *testing.T, name, message, mount, fault string, left int, warning int64) {
 		s := estate.Status{Mount: mount, Name: name, Severity: account.SeverityWarning, Message: message, ExpiryDays: &left}
-		e := output.StatusView{Statuses: []estate.Status{s}, Mounts: []string{"a", "b"}, Faults: []output.Fault{{Mount: mount, Name: name, Message: fault}}}
+		e := output.StatusView{Statuses: []estate.Status{s}, Mounts: []string{"a", "b"}, Faults: []output.FailedRequest{{Mount: mount, IntegrationName: name, Message: fault}}}
 		text := render(t, e, output.Nagios, output.Style{})
 		if !perfdata.MatchString(text) || strings.Count(text, "|") != 1 || strings.Count(text, "\n") != 3 {
 			t.Errorf("%q", text)

@@ -39,22 +39,22 @@ func (e StatusView) troubledServiceNames(limit int) string {
 	return shortList(names, limit)
 }
 
-// subject returns the integration's name if p affects a single integration, and otherwise a phrase such as "3 integrations on HOST".
-func (e StatusView) subject(p estate.Problem) string {
+// affectedIntegrationsText returns the integration's name if p affects a single integration, and otherwise a phrase such as "3 integrations on HOST".
+func (e StatusView) affectedIntegrationsText(p estate.Problem) string {
 	if len(p) == 1 {
 		return e.names(p)
 	}
 	return fmt.Sprintf("%d integrations on %s", len(p), p[0].Pod())
 }
 
-// line is a sentence or a shell command in the explanation of a problem.
-type line struct {
+// explanationLine is a sentence or a shell command in the explanation of a problem.
+type explanationLine struct {
 	text    string
 	command bool
 }
 
 // format indents the line. It wraps a sentence, and leaves a command in one piece so that it can be pasted.
-func (l line) format(indent string, style Style) string {
+func (l explanationLine) format(indent string, style Style) string {
 	if l.command {
 		return indent + "  " + printable(l.text)
 	}
@@ -62,30 +62,30 @@ func (l line) format(indent string, style Style) string {
 }
 
 // explain returns the lines that describe a problem: the affected integrations, the engine's message and action, and the owners.
-func (e StatusView) explain(p estate.Problem) []line {
-	var lines []line
+func (e StatusView) explain(p estate.Problem) []explanationLine {
+	var lines []explanationLine
 	if len(p) > 1 {
-		lines = append(lines, line{text: "Affected: " + e.names(p) + "."})
+		lines = append(lines, explanationLine{text: "Affected: " + e.names(p) + "."})
 	}
 
 	advice, forAll := p.Advice(e.Causes)
-	lines = append(lines, line{text: advice.Message})
-	if advice.Action != "" {
-		lines = append(lines, line{text: advice.Action, command: true})
+	lines = append(lines, explanationLine{text: advice.Message})
+	if advice.RepairCommand != "" {
+		lines = append(lines, explanationLine{text: advice.RepairCommand, command: true})
 	}
 	if !forAll {
-		lines = append(lines, line{text: "That advice is for " + e.names(p[:1]) + ", and status NAME shows the others."})
+		lines = append(lines, explanationLine{text: "That advice is for " + e.names(p[:1]) + ", and status NAME shows the others."})
 	}
 
 	if owners := p.Owners(); len(owners) > 0 {
-		lines = append(lines, line{text: "Owned by: " + shortList(owners, maxListed)})
+		lines = append(lines, explanationLine{text: "Owned by: " + shortList(owners, maxListed)})
 	}
 	return lines
 }
 
 // notes returns sentences about facts that do not affect the severity: checks without a result, rotation that is turned off,
 // and changed roles.
-func (e StatusView) notes() []line {
+func (e StatusView) notes() []explanationLine {
 	var noResult, rotationOff, rolesChanged []estate.Status
 	for _, s := range e.Statuses {
 		if s.InconclusiveCheckCount > 0 && s.Severity == account.SeverityOK && s.State != account.StatePaused {
@@ -99,29 +99,29 @@ func (e StatusView) notes() []line {
 		}
 	}
 
-	var notes []line
-	if e.Namespace != "" && slices.ContainsFunc(e.Statuses, func(s estate.Status) bool { return s.Action != "" }) {
-		notes = append(notes, line{text: "The commands need the namespace " + e.Namespace + "."})
+	var notes []explanationLine
+	if e.Namespace != "" && slices.ContainsFunc(e.Statuses, func(s estate.Status) bool { return s.RepairCommand != "" }) {
+		notes = append(notes, explanationLine{text: "The commands need the namespace " + e.Namespace + "."})
 	}
 	if len(noResult) > 0 {
-		notes = append(notes, line{text: fmt.Sprintf("The last check had no result for %s, so the state is from before (status NAME shows why): %s.",
+		notes = append(notes, explanationLine{text: fmt.Sprintf("The last check had no result for %s, so the state is from before (status NAME shows why): %s.",
 			countText(len(noResult), "integration"), e.names(noResult))})
 	}
 
 	if len(rotationOff) > 0 {
-		notes = append(notes, line{text: fmt.Sprintf("Scheduled rotation is off for %s: %s. Turn it on for each, once its applications read the password "+
+		notes = append(notes, explanationLine{text: fmt.Sprintf("Scheduled rotation is off for %s: %s. Turn it on for each, once its applications read the password "+
 			"from this engine:", countText(len(rotationOff), "integration"), e.names(rotationOff))})
 		turnOn := shell.Mount(rotationOff[0].Mount).Patch("integrations/"+rotationOff[0].Name, "auto_rotate=true")
-		notes = append(notes, line{text: turnOn, command: true})
+		notes = append(notes, explanationLine{text: turnOn, command: true})
 	}
 
 	if len(rolesChanged) > maxListed {
-		return append(notes, line{text: fmt.Sprintf("The roles of %d integrations changed in Oracle (status NAME shows how): %s.",
+		return append(notes, explanationLine{text: fmt.Sprintf("The roles of %d integrations changed in Oracle (status NAME shows how): %s.",
 			len(rolesChanged), e.names(rolesChanged))})
 	}
 
 	for _, s := range rolesChanged {
-		notes = append(notes, line{text: fmt.Sprintf("The roles of %s changed in Oracle on %s: %s.",
+		notes = append(notes, explanationLine{text: fmt.Sprintf("The roles of %s changed in Oracle on %s: %s.",
 			e.label(s.Mount, s.Name), dateText(s.RolesChange.Time), s.RolesChange)})
 	}
 	return notes
@@ -129,10 +129,10 @@ func (e StatusView) notes() []line {
 
 // deadlineNotes returns a note for each deadline for password logins that is near or past while a password is still needed. The status page
 // shows the same deadlines at its top.
-func (e StatusView) deadlineNotes() (notes []line) {
+func (e StatusView) deadlineNotes() (notes []explanationLine) {
 	for _, d := range e.Deadlines {
 		if d.Urgent(e.Now) {
-			notes = append(notes, line{text: d.CountdownText(e.Now) + " In all, applications may still need " + countText(d.NeedsPasswordCount, "password") +
+			notes = append(notes, explanationLine{text: d.CountdownText(e.Now) + " In all, applications may still need " + countText(d.NeedsPasswordCount, "password") +
 				". The guide is docs/move-off-passwords.md."})
 		}
 	}

@@ -111,7 +111,7 @@ func TestOnlyTheTableNamesANearDeadline(t *testing.T) {
 		"past":                  {-3, 1, true},
 		"no password is needed": {2, 0, false},
 	} {
-		e.Deadlines = []estate.Deadline{{End: now().AddDate(0, 0, c.days), NeedsPasswordCount: c.needed}}
+		e.Deadlines = []estate.PasswordLoginDeadline{{End: now().AddDate(0, 0, c.days), NeedsPasswordCount: c.needed}}
 
 		if got := strings.Contains(render(t, e, output.Text, output.Style{}), sentence); got != c.want {
 			t.Errorf("%s: the table names the deadline = %t, want %t", name, got, c.want)

@@ -53,7 +53,7 @@ func (s Sweep) writeText(w io.Writer, style Style) error {
 	}
 
 	if len(s.StatusAfter.Statuses) == 0 {
-		_, err := io.WriteString(w, s.StatusAfter.serviceParagraphs(style))
+		_, err := io.WriteString(w, s.StatusAfter.signerDirectoryProblemsText(style))
 		return err
 	}
 	return s.StatusAfter.writeProblems(w, style)
@@ -121,9 +121,9 @@ type sweepDocument struct {
 	Severity  account.Severity `json:"severity"` // the worst severity after the sweep
 	Mounts    []sweptMount     `json:"mounts"`
 	// Integrations holds the statuses after the sweep, which determine Severity and the exit code.
-	Integrations    []map[string]json.RawMessage `json:"integrations"`
-	Faults          []Fault                      `json:"faults,omitempty"`
-	ServiceProblems []estate.ServiceStatus       `json:"service_problems,omitempty"`
+	Integrations    []map[string]json.RawMessage     `json:"integrations"`
+	Faults          []FailedRequest                  `json:"faults,omitempty"`
+	ServiceProblems []estate.SignerOrDirectoryStatus `json:"service_problems,omitempty"`
 }
 
 type sweptMount struct {
@@ -143,7 +143,7 @@ type sweptIntegration struct {
 func (s Sweep) writeJSON(w io.Writer) error {
 	document := sweepDocument{
 		Schema:          SweepSchema,
-		Generated:       stamp(s.StatusAfter.Now),
+		Generated:       formatRFC3339(s.StatusAfter.Now),
 		DryRun:          s.DryRun,
 		Mounts:          []sweptMount{},
 		Faults:          s.StatusAfter.Faults,
@@ -165,7 +165,7 @@ func (s Sweep) writeJSON(w io.Writer) error {
 		for _, r := range progress.Results {
 			swept := sweptIntegration{Name: r.Name, Action: r.Action, State: r.State, Reason: r.Reason}
 			if r.DueSince != nil {
-				swept.DueSince = stamp(*r.DueSince)
+				swept.DueSince = formatRFC3339(*r.DueSince)
 			}
 			mount.Results = append(mount.Results, swept)
 		}

@@ -16,7 +16,7 @@ func (e StatusView) writeText(w io.Writer, style Style) error {
 		if err := e.writeEmptyMessage(w); err != nil {
 			return err
 		}
-		_, err := io.WriteString(w, e.serviceParagraphs(style))
+		_, err := io.WriteString(w, e.signerDirectoryProblemsText(style))
 		return err
 	}
 
@@ -57,7 +57,7 @@ func (e StatusView) table() table {
 			cells: []string{
 				e.label(s.Mount, s.Name), printableLine(string(s.State)), printableLine(string(s.Severity)),
 				expiryCell(s, e.Now), timeAgoText(s.LastSuccess, e.Now), timeUntilText(s.NextCheck, e.Now),
-				printableLine(string(s.Access)), printableLine(s.Username), rotationCell(s, e.Now), textCell(s.Owner), textCell(s.Description),
+				printableLine(string(s.Access)), printableLine(s.Username), rotationCell(s, e.Now), truncatedCellText(s.Owner), truncatedCellText(s.Description),
 			},
 			colour: colourOf(s.Severity),
 		})
@@ -74,8 +74,8 @@ func rotationCell(s estate.Status, now time.Time) string {
 	return timeUntilText(s.NextRotation, now)
 }
 
-// textCell shortens free text such as a description, so that one long value does not widen every row.
-func textCell(text string) string { return cmp.Or(clip(printableLine(text), 40), unknownCell) }
+// truncatedCellText shortens free text such as a description, so that one long value does not widen every row.
+func truncatedCellText(text string) string { return cmp.Or(clip(printableLine(text), 40), unknownCell) }
 
 func colourOf(severity account.Severity) colour {
 	switch severity {
@@ -93,9 +93,9 @@ func colourOf(severity account.Severity) colour {
 // writeProblems writes a paragraph for each problem, the notes and the summary.
 func (e StatusView) writeProblems(w io.Writer, style Style) error {
 	var text strings.Builder
-	text.WriteString(e.serviceParagraphs(style))
+	text.WriteString(e.signerDirectoryProblemsText(style))
 	for _, p := range estate.GroupProblemsByCause(e.Statuses) {
-		fmt.Fprintf(&text, "\n%s\n", printableLine(e.subject(p)+": "+verdictText(p[0].State, p[0].Severity, p[0].Reason)))
+		fmt.Fprintf(&text, "\n%s\n", printableLine(e.affectedIntegrationsText(p)+": "+verdictText(p[0].State, p[0].Severity, p[0].Reason)))
 		for _, line := range e.explain(p) {
 			fmt.Fprintln(&text, line.format("  ", style))
 		}
@@ -108,7 +108,7 @@ func (e StatusView) writeProblems(w io.Writer, style Style) error {
 		fmt.Fprintln(&text, note.format("", style))
 	}
 
-	fmt.Fprintf(&text, "\n%s.\n", e.summary())
+	fmt.Fprintf(&text, "\n%s.\n", e.severityCountsText())
 	if len(e.TroubledServices) > 0 {
 		fmt.Fprintf(&text, "In trouble: %s.\n", e.troubledServiceNames(maxListed))
 	}
@@ -117,21 +117,21 @@ func (e StatusView) writeProblems(w io.Writer, style Style) error {
 	return err
 }
 
-// serviceParagraphs returns a paragraph for each directory and signer in trouble.
-func (e StatusView) serviceParagraphs(style Style) string {
+// signerDirectoryProblemsText returns a paragraph for each directory and signer in trouble.
+func (e StatusView) signerDirectoryProblemsText(style Style) string {
 	var text strings.Builder
 	for _, s := range e.TroubledServices {
 		fmt.Fprintf(&text, "\n%s: %s, %s\n", e.label(s.Mount, s.Path()), printableLine(s.State), s.Severity)
-		fmt.Fprintln(&text, line{text: s.Message}.format("  ", style))
-		if s.Action != "" {
-			fmt.Fprintln(&text, line{text: s.Action, command: true}.format("  ", style))
+		fmt.Fprintln(&text, explanationLine{text: s.Message}.format("  ", style))
+		if s.RepairCommand != "" {
+			fmt.Fprintln(&text, explanationLine{text: s.RepairCommand, command: true}.format("  ", style))
 		}
 	}
 	return text.String()
 }
 
-// summary returns the number of integrations of each severity, the worst first.
-func (e StatusView) summary() string {
+// severityCountsText returns the number of integrations of each severity, the worst first.
+func (e StatusView) severityCountsText() string {
 	counts := e.tally()
 	var parts []string
 	for _, severity := range estate.Severities() {

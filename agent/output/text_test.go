@@ -169,11 +169,11 @@ func TestControlCharactersAreRemoved(t *testing.T) {
 	e := output.StatusView{
 		Statuses: []estate.Status{{
 			Mount: evil, Name: evil, State: evil, Severity: evil, Reason: evil, Message: evil, Username: evil, Raw: []byte("{}"),
-			Action: evil, Warnings: []string{evil}, ServerURL: evil, RotationError: "x: " + evil + "x",
-			Standby: &estate.Status{Username: evil, Message: evil + "x", Action: evil + "x"}, Token: &estate.Token{Signer: evil},
+			RepairCommand: evil, Warnings: []string{evil}, ServerURL: evil, RotationError: "x: " + evil + "x",
+			Standby: &estate.Status{Username: evil, Message: evil + "x", RepairCommand: evil + "x"}, Token: &estate.TokenAccessStatus{Signer: evil},
 			Owner: evil, Description: evil, AutoRotate: new(false), RolesChange: &estate.RolesChange{Added: []string{evil}},
 		}},
-		Faults: []output.Fault{{Mount: evil, Message: evil}, {Mount: evil, Name: evil, Message: evil}},
+		Faults: []output.FailedRequest{{Mount: evil, Message: evil}, {Mount: evil, IntegrationName: evil, Message: evil}},
 		Mounts: []string{evil, "m"},
 	}
 
@@ -225,7 +225,7 @@ func TestOutputWithoutIntegrations(t *testing.T) {
 			output.StatusView{},
 			"There are no integrations yet. Add the first one:\n  vault write oracle-financials/integrations/NAME" + fields,
 		},
-		"unreadable mount": {output.StatusView{Faults: []output.Fault{{Mount: "of", Message: "away"}}}, ""},
+		"unreadable mount": {output.StatusView{Faults: []output.FailedRequest{{Mount: "of", Message: "away"}}}, ""},
 	} {
 		if got := render(t, test.e, output.Text, output.Style{}); got != test.want {
 			t.Errorf("%s: %q, want %q", name, got, test.want)

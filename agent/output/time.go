@@ -65,13 +65,13 @@ func dateAndDistance(at, now time.Time) string {
 
 // expiryCell returns the table's cell for the password's expiry.
 func expiryCell(s estate.Status, now time.Time) string {
-	orEarlier := account.OrEarlier(s.ExpiryAssumed(now))
+	orEarlier := account.OrEarlier(s.ExpiryFromAssumedAge(now))
 	switch {
-	case s.Expiry == nil, s.UnusableBeforeExpiry(now):
+	case s.Expiry == nil, s.PasswordEndedBeforeExpiry(now):
 		return unknownCell
 	case s.PastUnenforcedExpiry(now):
 		return "past max age"
-	case s.MaxAgeUnenforced():
+	case s.ExpiresByPolicyOnly():
 		return "never (max age " + timeUntilText(s.Expiry, now) + orEarlier + ")"
 	}
 	return dateAndDistance(*s.Expiry, now) + orEarlier

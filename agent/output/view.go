@@ -34,7 +34,7 @@ func (e StatusView) writeDetails(w io.Writer, style Style) error {
 	}
 
 	if len(views) > 1 {
-		views = append(views, e.summary()+".\n")
+		views = append(views, e.severityCountsText()+".\n")
 	}
 	_, err := io.WriteString(w, strings.Join(views, "\n"))
 	return err
@@ -64,7 +64,7 @@ func (e StatusView) detailFields(s estate.Status) []field {
 		{label: "Pod", text: s.Pod()},
 		{label: "State", text: stateText(s, e.Now), colour: colourOf(s.Severity)},
 		{label: "Why", text: s.Message},
-		{label: "What to do", text: s.Action, command: true},
+		{label: "What to do", text: s.RepairCommand, command: true},
 		{label: "Expiry", text: expiryText(s, e.Now)},
 		{label: "Last check", text: lastCheckText(s, e.Now)},
 		{label: "Next check", text: nextCheckText(s, e.Now)},
@@ -114,13 +114,13 @@ func expiryText(s estate.Status, now time.Time) string {
 		return "none in Oracle; client_secret_max_age ends on " + dateAndDistance(*s.SecretExpiry, now)
 	case s.Token != nil && (s.Access == account.AccessToken || aboutCertificate):
 		return expirySentence("the signer's certificate", s.Token.CertificateExpiry, now)
-	case s.UnusableBeforeExpiry(now):
+	case s.PasswordEndedBeforeExpiry(now):
 		return ""
-	case s.Expiry != nil && s.MaxAgeUnenforced():
-		return "none in Oracle; password_max_age ends on " + dateAndDistance(*s.Expiry, now) + account.OrEarlier(s.ExpiryAssumed(now))
+	case s.Expiry != nil && s.ExpiresByPolicyOnly():
+		return "none in Oracle; password_max_age ends on " + dateAndDistance(*s.Expiry, now) + account.OrEarlier(s.ExpiryFromAssumedAge(now))
 	case s.Reason == account.ReasonPastExpiry && s.Expiry != nil: // the password still works
 		return "the password was due to expire on " + dateAndDistance(*s.Expiry, now)
-	case s.ExpiryAssumed(now):
+	case s.ExpiryFromAssumedAge(now):
 		return expirySentence("the password", s.Expiry, now) + ", or earlier if it was not new when it was stored"
 	}
 
@@ -199,7 +199,7 @@ func standbyFields(s estate.Status) []field {
 	if other.OK() || other.Reason == s.Reason {
 		return fields
 	}
-	return append(fields, furtherAdvice(s, other.Message, other.Action, other.Warnings)...)
+	return append(fields, furtherAdvice(s, other.Message, other.RepairCommand, other.Warnings)...)
 }
 
 // tokenFields returns the lines about access by tokens. It omits the result of the last token check if the integration has no password,
@@ -212,8 +212,8 @@ func tokenFields(s estate.Status) []field {
 
 	text := "from the signer " + token.Signer
 	switch {
-	case s.HasClientSecret() && s.SecretSet != nil:
-		return []field{{label: "Tokens", text: "from a client secret of " + dateText(*s.SecretSet)}}
+	case s.HasClientSecret() && s.ClientSecretSetAt != nil:
+		return []field{{label: "Tokens", text: "from a client secret of " + dateText(*s.ClientSecretSetAt)}}
 	case s.Access == account.AccessToken:
 		return []field{{label: "Tokens", text: text + "; no password is stored"}}
 	case s.State == account.StateLocked, s.State == account.StateDisabled:
@@ -224,7 +224,7 @@ func tokenFields(s estate.Status) []field {
 	if token.Severity == account.SeverityOK || token.Reason == s.Reason {
 		return fields
 	}
-	return append(fields, furtherAdvice(s, token.Message, token.Action, token.Warnings)...)
+	return append(fields, furtherAdvice(s, token.Message, token.RepairCommand, token.Warnings)...)
 }
 
 // furtherAdvice returns the lines for the message, action and warnings of a standby account or a token check. It omits whatever the view
@@ -234,7 +234,7 @@ func furtherAdvice(s estate.Status, message, action string, warnings []string) [
 		return strings.Contains(s.Message, strings.TrimSpace(sentence))
 	})
 	fields := []field{{text: strings.Join(unsaid, "")}}
-	if action != s.Action {
+	if action != s.RepairCommand {
 		fields = append(fields, field{text: action, command: true})
 	}
 

@@ -132,7 +132,7 @@ func TestActionCanBePasted(t *testing.T) {
 	const simple, piped = "vault write m/reconcile/gl action=release", `printf %s "$p" | vault patch m/integrations/gl password=- username='A  B'`
 	for _, action := range []string{simple, piped} {
 		s := status(t, "m", "gl", account.SeverityCritical, account.StateRejected, "")
-		s.Action = action
+		s.RepairCommand = action
 
 		for _, detailed := range []bool{false, true} {
 			got := render(t, output.StatusView{Statuses: []estate.Status{s}, Detailed: detailed}, output.Text, output.Style{Width: 30})

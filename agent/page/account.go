@@ -19,7 +19,7 @@ type accountCard struct {
 	Reason               string
 	Confidence           string
 	BadgeSince           moment
-	Checklist            []checkItem
+	Checklist            []checklistItem
 	Modules              []moduleLine
 	ExcessModules        []string
 	ExcessModulesChecked bool // a check has looked for unneeded modules that the user can access
@@ -27,23 +27,23 @@ type accountCard struct {
 	StandbyFacts         []fact // set only for a standby account
 }
 
-type checkItem struct {
+type checklistItem struct {
 	Label  string
 	Result string
 	Tone   tone
 }
 
 type moduleLine struct {
-	Code, Title string
-	Result      string
-	Tone        tone
-	HTTP        int
-	Probe       string
+	ModuleCode, Title string
+	Result            string
+	Tone              tone
+	HTTP              int
+	Probe             string
 }
 
 func accountOf(r statusRow, s statusDetails, now time.Time) accountCard {
 	a := accountCard{
-		diagnosis:      diagnosisOf(r.Message, r.Action, r.Warnings),
+		diagnosis:      diagnosisOf(r.Message, r.RepairCommand, r.Warnings),
 		Badge:          badgeOf(r),
 		Username:       r.Username,
 		Host:           oracle.Host(r.ServerURL),
@@ -53,7 +53,7 @@ func accountOf(r statusRow, s statusDetails, now time.Time) accountCard {
 		BadgeSince:     momentOf(badgeSince(r), now),
 		Checklist:      s.checklistItems(loginWorks(r)),
 		Modules:        moduleLines(r),
-		DirectoryFacts: s.observations(now),
+		DirectoryFacts: s.directoryFacts(now),
 	}
 	if directoryViewOutdated(r, s) {
 		markProblemsAsPast(a.DirectoryFacts)
@@ -79,7 +79,7 @@ func markProblemsAsPast(facts []fact) {
 
 // checklistItems returns the account's setup checklist in a fixed order, followed by any items added by a newer engine. While the login
 // does not work, a passed item that needs a working login is shown as "passed earlier".
-func (s statusDetails) checklistItems(loginWorks bool) []checkItem {
+func (s statusDetails) checklistItems(loginWorks bool) []checklistItem {
 	words := map[string]string{
 		"account_active":     "The account is usable",
 		"role_assigned":      "A role is assigned",
@@ -97,14 +97,14 @@ func (s statusDetails) checklistItems(loginWorks bool) []checkItem {
 		}
 	}
 
-	var items []checkItem
+	var items []checklistItem
 	for _, name := range order {
 		result, found := s.Checklist[name]
 		if !found {
 			continue
 		}
 
-		item := checkItem{Label: words[name], Result: result, Tone: toneUnknown}
+		item := checklistItem{Label: words[name], Result: result, Tone: toneUnknown}
 		needsLogin := name == "rest_privilege" || name == "api_tested" || name == "modules_accessible"
 		switch {
 		case result == "pass" && needsLogin && !loginWorks:
@@ -133,11 +133,11 @@ func moduleLines(r statusRow) []moduleLine {
 
 	var lines []moduleLine
 	for _, code := range codes {
-		l := moduleLine{Code: code, Title: oracle.Module(code).Title(), Result: "not known", Tone: toneUnknown}
+		l := moduleLine{ModuleCode: code, Title: oracle.Module(code).Title(), Result: "not known", Tone: toneUnknown}
 		if m, probed := r.Modules[code]; probed {
 			l.Result = moduleResultText(m.Result)
 			l.HTTP = m.HTTPStatus
-			l.Probe = m.Probe
+			l.Probe = m.ProbedResource
 			switch {
 			case !m.Accessible():
 				l.Tone = toneWarning

@@ -86,25 +86,25 @@ func integrationProblemOf(s estate.Snapshot, p estate.Problem, whole estate.Caus
 
 	it := integrationProblem{
 		integrationLine:         integrationLineOf(first, now),
-		diagnosis:               diagnosisOf(advice.Message, advice.Action, withoutRotationOffWarning(first, advice.Warnings)),
+		diagnosis:               diagnosisOf(advice.Message, advice.RepairCommand, withoutRotationOffWarning(first, advice.Warnings)),
 		DiagnosisIsExample:      !adviceFitsAll,
 		AffectedSince:           momentOf(badgeSince(statusRow{&oldest, mount}), now),
 		Owners:                  owners[:min(len(owners), maxNamesPerProblem)],
 		OmittedOwnerCount:       max(0, len(owners)-maxNamesPerProblem),
 		OmittedIntegrationCount: max(0, len(p)-1-maxNamesPerProblem),
 		AllAffectedLink: query{
-			State:      string(first.State),
-			Severity:   string(severityOf(first)),
-			Step:       q.Step,
-			SearchText: strings.TrimSpace(q.SearchText + " " + first.Pod() + " " + string(first.Reason)),
-			Mount:      mount.Path,
-			Size:       q.Size,
-			Refresh:    q.Refresh,
+			State:         string(first.State),
+			Severity:      string(severityOf(first)),
+			MigrationStep: q.MigrationStep,
+			SearchText:    strings.TrimSpace(q.SearchText + " " + first.Pod() + " " + string(first.Reason)),
+			Mount:         mount.Path,
+			Size:          q.Size,
+			Refresh:       q.Refresh,
 		}.listLink(),
 	}
 
-	if first.Reason == account.ReasonDomainUnreachable && first.FailingURL != "" {
-		it.Host = "the identity domain " + oracle.Host(first.FailingURL)
+	if first.Reason == account.ReasonDomainUnreachable && first.FailingDomainURL != "" {
+		it.Host = "the identity domain " + oracle.Host(first.FailingDomainURL)
 	}
 
 	for i := 1; i < len(p) && i <= maxNamesPerProblem; i++ {

@@ -32,8 +32,8 @@ func (a axis) at(t time.Time) float64 {
 	return axisMargin + axisWidth*min(max(share, 0), 1)
 }
 
-// pin is a numbered marker on the axis, explained in the legend.
-type pin struct {
+// chartPin is a numbered marker on the axis, explained in the legend.
+type chartPin struct {
 	Number int
 	Label  string
 	At     moment
@@ -50,9 +50,9 @@ const (
 )
 
 // placePins sorts the markers by time, numbers them, and spreads them over rows to avoid overlaps. It drops markers without a time.
-func (a axis) placePins(pins []pin) []pin {
-	pins = slices.DeleteFunc(pins, func(p pin) bool { return !p.At.Known })
-	slices.SortStableFunc(pins, func(x, z pin) int { return x.time.Compare(z.time) })
+func (a axis) placePins(pins []chartPin) []chartPin {
+	pins = slices.DeleteFunc(pins, func(p chartPin) bool { return !p.At.Known })
+	slices.SortStableFunc(pins, func(x, z chartPin) int { return x.time.Compare(z.time) })
 	last := [lanes]float64{}
 	for i := range last {
 		last[i] = -pinGap
@@ -75,11 +75,11 @@ func (a axis) placePins(pins []pin) []pin {
 	return pins
 }
 
-func pinAt(label string, at *time.Time, now time.Time, t tone) pin {
+func pinAt(label string, at *time.Time, now time.Time, t tone) chartPin {
 	if at == nil || at.IsZero() {
-		return pin{}
+		return chartPin{}
 	}
-	return pin{Label: label, At: momentOf(at, now), Tone: t, time: *at}
+	return chartPin{Label: label, At: momentOf(at, now), Tone: t, time: *at}
 }
 
 // tick is a date or hour under the axis.
@@ -136,17 +136,17 @@ func (a axis) marks(first time.Time, next func(time.Time) time.Time, label func(
 	return marks
 }
 
-// segment is a time interval drawn as part of a bar.
-type segment struct {
+// timeBarSegment is a time interval drawn as part of a bar.
+type timeBarSegment struct {
 	X, Width float64
 	Tone     tone
 	Height   int // in pixels
 	Title    string
 }
 
-func (a axis) segment(from, to time.Time, t tone) segment {
+func (a axis) segment(from, to time.Time, t tone) timeBarSegment {
 	x := a.at(from)
-	return segment{X: x, Width: max(0, a.at(to)-x), Tone: t, Height: toneHeight(t)}
+	return timeBarSegment{X: x, Width: max(0, a.at(to)-x), Tone: t, Height: toneHeight(t)}
 }
 
 // toneHeight returns a greater height for a more severe tone, so that the chart is readable without colour.
@@ -167,10 +167,10 @@ func toneHeight(t tone) int {
 }
 
 // states returns a bar segment for the state after each event. Each segment ends at the next event, and the last ends at now.
-func (a axis) states(events []estate.Event, now time.Time) []segment {
+func (a axis) states(events []estate.Event, now time.Time) []timeBarSegment {
 	events = slices.Clone(events)
 	slices.SortStableFunc(events, func(x, z estate.Event) int { return cmp.Or(x.Time.Compare(z.Time), cmp.Compare(x.Seq, z.Seq)) })
-	var parts []segment
+	var parts []timeBarSegment
 	for i, e := range events {
 		until := now
 		if i+1 < len(events) {
@@ -191,7 +191,7 @@ func (a axis) states(events []estate.Event, now time.Time) []segment {
 const minLastWidth = 0.9
 
 // widenLast extends the last segment to minLastWidth, and shortens earlier segments to make room.
-func widenLast(parts []segment) []segment {
+func widenLast(parts []timeBarSegment) []timeBarSegment {
 	if len(parts) == 0 || parts[len(parts)-1].Width >= minLastWidth {
 		return parts
 	}

@@ -10,17 +10,17 @@ import (
 
 // chart is a timeline with numbered markers (pins), and a legend that explains each marker.
 type chart struct {
-	LegendID     string // the HTML id of the legend
-	AltText      string // a description for screen readers
-	Caption      string
-	Pins         []pin
-	Ticks        []tick
-	NowX         float64
-	LifetimeBars []segment // the password's lifetime; optional
-	States       []segment // the state over time; optional
+	LegendID         string // the HTML id of the legend
+	AltText          string // a description for screen readers
+	Caption          string
+	Pins             []chartPin
+	Ticks            []tick
+	NowX             float64
+	LifetimeBars     []timeBarSegment // the password's lifetime; optional
+	StateHistoryBars []timeBarSegment // the state over time; optional
 	// Vertical positions, in pixels from the top.
-	PinY                              []int
-	BarTop, StatesFoot, AxisY, Height int
+	LaneCenterYs                         []int
+	BarTop, StatesBottomY, AxisY, Height int
 }
 
 // The heights of a chart's parts, in pixels.
@@ -41,7 +41,7 @@ func (c chart) layout() *chart {
 	}
 
 	for lane := range lanes {
-		c.PinY = append(c.PinY, (lanes-1-lane)*laneHeight+laneHeight/2+2)
+		c.LaneCenterYs = append(c.LaneCenterYs, (lanes-1-lane)*laneHeight+laneHeight/2+2)
 	}
 
 	y := lanes*laneHeight + 10
@@ -50,9 +50,9 @@ func (c chart) layout() *chart {
 		y += barHeight + 6
 	}
 
-	if len(c.States) > 0 {
+	if len(c.StateHistoryBars) > 0 {
 		y += ribbonHeight - 6
-		c.StatesFoot = y
+		c.StatesBottomY = y
 		y += 6
 	}
 
@@ -62,17 +62,17 @@ func (c chart) layout() *chart {
 }
 
 // Y returns the vertical centre of a pin.
-func (c *chart) Y(p pin) int { return c.PinY[p.Lane] }
+func (c *chart) Y(p chartPin) int { return c.LaneCenterYs[p.Lane] }
 
 // StateTop returns the top edge of a segment. All segments share their bottom edge.
-func (c *chart) StateTop(s segment) int { return c.StatesFoot - s.Height }
+func (c *chart) StateTop(s timeBarSegment) int { return c.StatesBottomY - s.Height }
 
 // DateY returns the baseline of the tick labels.
 func (c *chart) DateY() int { return c.AxisY + 17 }
 
 // lifetimeChartOf returns a chart of the password's lifetime and the integration's state over time, or nil if no date is known.
 func lifetimeChartOf(r statusRow, events []estate.Event, now time.Time) *chart {
-	expiryApplies := r.FaultBeforeExpiry(now) == estate.NoPasswordFault
+	expiryApplies := r.PrematurePasswordFault(now) == estate.NoPasswordFault
 	var expires *time.Time
 	if expiryApplies {
 		expires = r.Expiry
@@ -84,10 +84,10 @@ func lifetimeChartOf(r statusRow, events []estate.Event, now time.Time) *chart {
 	}
 
 	endPin := pinAt("Expiry date"+assumed, expires, now, toneCritical)
-	if r.MaxAgeUnenforced() {
+	if r.ExpiresByPolicyOnly() {
 		endPin = pinAt("Maximum age"+assumed, expires, now, toneWarning)
 	}
-	pins := []pin{
+	pins := []chartPin{
 		pinAt("Password set"+assumed, r.PasswordSet, now, toneQuiet),
 		pinAt("Last rotation", timeUnlessNear(r.LastRotation, r.PasswordSet, time.Hour), now, toneOK),
 		pinAt("Next rotation", r.NextRotation, now, toneOK),
@@ -101,13 +101,13 @@ func lifetimeChartOf(r statusRow, events []estate.Event, now time.Time) *chart {
 	}
 
 	c := chart{
-		LegendID: "life-points",
-		Pins:     a.placePins(pins),
-		Ticks:    a.ticks(),
-		NowX:     a.at(now),
-		States:   a.states(events, now),
-		AltText:  fmt.Sprintf("Time axis of the password from %s to %s", formatDate(a.from), formatDate(a.to)),
-		Caption:  lifetimeCaption(r, now),
+		LegendID:         "life-points",
+		Pins:             a.placePins(pins),
+		Ticks:            a.ticks(),
+		NowX:             a.at(now),
+		StateHistoryBars: a.states(events, now),
+		AltText:          fmt.Sprintf("Time axis of the password from %s to %s", formatDate(a.from), formatDate(a.to)),
+		Caption:          lifetimeCaption(r, now),
 	}
 	if r.PasswordSet != nil && expiryApplies {
 		c.addLifetimeBars(a, r, now)
@@ -136,7 +136,7 @@ func (c *chart) addLifetimeBars(a axis, r statusRow, now time.Time) {
 }
 
 // axisFor returns an axis that spans now and the pins, and reports whether any pin has a time.
-func axisFor(pins []pin, now time.Time) (axis, bool) {
+func axisFor(pins []chartPin, now time.Time) (axis, bool) {
 	times := []time.Time{now}
 	for _, p := range pins {
 		if p.At.Known {
@@ -161,7 +161,7 @@ func timeUnlessNear(at, other *time.Time, gap time.Duration) *time.Time {
 
 // lifetimeCaption returns the caption of the chart of a password's life.
 func lifetimeCaption(r statusRow, now time.Time) string {
-	switch r.FaultBeforeExpiry(now) {
+	switch r.PrematurePasswordFault(now) {
 	case estate.PasswordExpired:
 		return "The password has expired, whatever its age."
 	case estate.PasswordMustChange:
@@ -180,14 +180,14 @@ func lifetimeCaption(r statusRow, now time.Time) string {
 		return "The expiry date of this password is unknown."
 	case r.PastUnenforcedExpiry(now):
 		return "The password reached its maximum age " + relative(*r.Expiry, now) + "."
-	case r.MaxAgeUnenforced():
-		when := relative(*r.Expiry, now) + account.OrEarlier(r.ExpiryAssumed(now))
+	case r.ExpiresByPolicyOnly():
+		when := relative(*r.Expiry, now) + account.OrEarlier(r.ExpiryFromAssumedAge(now))
 		return "The password reaches its maximum age " + when + ", but Oracle does not expire it."
 	case r.PastExpiry(now) && loginWorks(r) && r.Reason != account.ReasonPasswordTrouble:
 		return "The password passed its expiry date " + relative(*r.Expiry, now) + "."
 	case r.PastExpiry(now):
 		return "The password expired " + relative(*r.Expiry, now) + account.OrEarlier(r.PasswordSetSource == account.DateAssumed) + "."
-	case r.ExpiryAssumed(now):
+	case r.ExpiryFromAssumedAge(now):
 		return "The password expires " + expiryOf(r, now).Label + ", because it was stored without its date and may be older."
 	case r.PasswordSet == nil || !r.PasswordSet.Before(*r.Expiry):
 		return "The password expires " + expiryOf(r, now).Label + "."
@@ -198,9 +198,9 @@ func lifetimeCaption(r statusRow, now time.Time) string {
 	return fmt.Sprintf("%d of %s of the password's life are left.", left, count(whole, "day", "days"))
 }
 
-// checksOf returns a chart of the last and next checks, or nil if no time is known.
-func checksOf(r statusRow, now time.Time) *chart {
-	pins := []pin{
+// checkTimesChartOf returns a chart of the last and next checks, or nil if no time is known.
+func checkTimesChartOf(r statusRow, now time.Time) *chart {
+	pins := []chartPin{
 		pinAt("Last accepted login", timeUnlessNear(r.LastSuccess, r.LastCheck, time.Minute), now, toneOK),
 		pinAt("Last check", r.LastCheck, now, toneQuiet),
 		pinAt("Next check", r.NextCheck, now, toneOK),
@@ -230,7 +230,7 @@ func nextCheckCaption(r statusRow, now time.Time) string {
 	case r.NextCheck == nil:
 		return "No check is scheduled."
 	case !now.Before(*r.NextCheck):
-		return "The next check has been due for " + span(now.Sub(*r.NextCheck)) + "."
+		return "The next check has been due for " + durationText(now.Sub(*r.NextCheck)) + "."
 	}
 	return "The next check is " + relative(*r.NextCheck, now) + "."
 }

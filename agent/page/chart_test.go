@@ -41,7 +41,7 @@ func TestChartIsValidForAnyTimes(t *testing.T) {
 			events = append(events, estate.Event{Seq: int64(i), Time: *at, ToState: rapid.SampledFrom(account.States()).Draw(t, "state")})
 		}
 
-		for _, c := range []*chart{lifetimeChartOf(r, events, now), checksOf(r, now)} {
+		for _, c := range []*chart{lifetimeChartOf(r, events, now), checkTimesChartOf(r, now)} {
 			if c != nil {
 				checkChart(t, c)
 			}
@@ -83,7 +83,7 @@ func checkChart(t *rapid.T, c *chart) {
 		}
 	}
 
-	for _, part := range append(c.LifetimeBars, c.States...) {
+	for _, part := range append(c.LifetimeBars, c.StateHistoryBars...) {
 		inside(part.Title, part.X)
 		inside(part.Title, part.X+part.Width)
 		if part.Width < 0 {
@@ -91,9 +91,9 @@ func checkChart(t *rapid.T, c *chart) {
 		}
 	}
 
-	for i := 1; i < len(c.States); i++ {
-		if gap := c.States[i].X - c.States[i-1].X - c.States[i-1].Width; gap < -0.001 {
-			t.Fatalf("two states are drawn at one time: %v", c.States)
+	for i := 1; i < len(c.StateHistoryBars); i++ {
+		if gap := c.StateHistoryBars[i].X - c.StateHistoryBars[i-1].X - c.StateHistoryBars[i-1].Width; gap < -0.001 {
+			t.Fatalf("two states are drawn at one time: %v", c.StateHistoryBars)
 		}
 	}
 }
@@ -118,7 +118,7 @@ func TestPasswordLifeChart(t *testing.T) {
 		math.Abs(spent.X+spent.Width-c.NowX) > 0.01 {
 		t.Errorf("the life is drawn from %v, over %v", c.LifetimeBars[0], spent)
 	}
-	if last := c.States[len(c.States)-1]; last.Tone != toneCritical || math.Abs(last.X+last.Width-c.NowX) > 0.01 || last.Height <= c.States[0].Height {
+	if last := c.StateHistoryBars[len(c.StateHistoryBars)-1]; last.Tone != toneCritical || math.Abs(last.X+last.Width-c.NowX) > 0.01 || last.Height <= c.StateHistoryBars[0].Height {
 		t.Errorf("it is now %+v", last)
 	}
 }

@@ -17,7 +17,7 @@ func loginWorks(r statusRow) bool {
 }
 
 // passwordFaultText returns the words that are shown in place of an expiry date that does not apply.
-func passwordFaultText(fault estate.PasswordFault) string {
+func passwordFaultText(fault estate.PasswordFaultBeforeExpiry) string {
 	switch fault {
 	case estate.PasswordExpired:
 		return "already expired"
@@ -36,7 +36,7 @@ func passwordFaultText(fault estate.PasswordFault) string {
 // effectivePasswordExpiry returns the time by which passwords are sorted, which is normally the expiry date. It returns now if Oracle has
 // expired the password early or requires a new one, and nil if no date applies.
 func effectivePasswordExpiry(r statusRow, now time.Time) *time.Time {
-	switch r.FaultBeforeExpiry(now) {
+	switch r.PrematurePasswordFault(now) {
 	case estate.NoPasswordFault:
 		return r.Expiry
 	case estate.PasswordExpired, estate.PasswordMustChange:
@@ -56,10 +56,10 @@ func affectsOnlyPassword(reason account.Reason) bool {
 	return false
 }
 
-// tokenInDoubt reports whether the integration has a problem that may stop its tokens too, although the token's own status is not critical.
+// problemMayAffectTokens reports whether the integration has a problem that may stop its tokens too, although the token's own status is not critical.
 // An example is a refused login without a known cause: the user may be locked, and the token's last check may have passed only because the
 // token was issued before the lock.
-func tokenInDoubt(r statusRow) bool {
+func problemMayAffectTokens(r statusRow) bool {
 	return r.Token != nil && r.Token.Severity != account.SeverityCritical && needsAttention(r) && !loginWorks(r) && !affectsOnlyPassword(r.Reason)
 }
 
@@ -76,9 +76,9 @@ func impliesWorkingToken(step estate.MigrationStep) bool {
 	return step == estate.StepReaders || step == estate.StepWait || step == estate.StepRemove || step == estate.StepDone
 }
 
-// stepOf returns the next step of the move to tokens. If that step implies a working token, but applications may be unable to log in, it
+// nextMigrationStep returns the next step of the move to tokens. If that step implies a working token, but applications may be unable to log in, it
 // returns stepRepair instead. The exception is that Oracle has ended password logins, because moving to tokens is the repair for that.
-func stepOf(r statusRow, now time.Time) estate.MigrationStep {
+func nextMigrationStep(r statusRow, now time.Time) estate.MigrationStep {
 	step := r.NextStep(now)
 	failing := r.Critical() || (needsAttention(r) && !loginWorks(r))
 	if impliesWorkingToken(step) && failing && r.Reason != account.ReasonPasswordLoginsEnded {
@@ -96,12 +96,12 @@ func badgeSince(r statusRow) *time.Time {
 	return r.StateSince
 }
 
-// attemptsLeft returns the failed logins that remain before a lockout, or nil if that is unknown or the account is locked already.
-func attemptsLeft(r statusRow) *int {
+// attemptsBeforeLockout returns the failed logins that remain before a lockout, or nil if that is unknown or the account is locked already.
+func attemptsBeforeLockout(r statusRow) *int {
 	if r.State == account.StateLocked || r.Reason == account.ReasonInactive {
 		return nil
 	}
-	return r.AttemptsLeft
+	return r.AttemptsBeforeLockout
 }
 
 // directoryViewOutdated reports whether the directory's data about the user is outdated: a login has worked since the data was read, and

@@ -8,8 +8,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// deadline is the view of a date on which Oracle may end password logins.
-type deadline struct {
+// passwordLoginsEndNotice is the view of a date on which Oracle may end password logins.
+type passwordLoginsEndNotice struct {
 	Text                string
 	Headline            string // the page's heading, if nothing else is wrong
 	Tone                tone
@@ -17,15 +17,15 @@ type deadline struct {
 }
 
 // deadlinesOf returns a deadline for each date that the mounts have, the earliest first.
-func deadlinesOf(mounts []estate.Mount, now time.Time) (deadlines []deadline) {
+func deadlinesOf(mounts []estate.Mount, now time.Time) (deadlines []passwordLoginsEndNotice) {
 	for _, each := range estate.Deadlines(mounts) {
 		deadlines = append(deadlines, deadlineOf(each, now))
 	}
 	return deadlines
 }
 
-func deadlineOf(from estate.Deadline, now time.Time) deadline {
-	d := deadline{Text: from.CountdownText(now), Tone: toneCritical, NeededPasswordCount: from.NeedsPasswordCount}
+func deadlineOf(from estate.PasswordLoginDeadline, now time.Time) passwordLoginsEndNotice {
+	d := passwordLoginsEndNotice{Text: from.CountdownText(now), Tone: toneCritical, NeededPasswordCount: from.NeedsPasswordCount}
 	switch days := account.DaysUntil(from.End, now); {
 	case !now.Before(from.End):
 		d.Headline = "Password logins may end at any time."
@@ -46,13 +46,15 @@ func deadlineOf(from estate.Deadline, now time.Time) deadline {
 }
 
 // Urgent reports whether the deadline is near or past, and a password is still needed.
-func (d deadline) Urgent() bool { return d.Tone == toneWarning || d.Tone == toneCritical }
+func (d passwordLoginsEndNotice) Urgent() bool {
+	return d.Tone == toneWarning || d.Tone == toneCritical
+}
 
 // nextDeadline returns the earliest deadline that affects an integration that still needs its password. If there is no such deadline, it
 // returns the earliest of all.
-func nextDeadline(deadlines []deadline) deadline {
+func nextDeadline(deadlines []passwordLoginsEndNotice) passwordLoginsEndNotice {
 	if len(deadlines) == 0 {
-		return deadline{}
+		return passwordLoginsEndNotice{}
 	}
-	return deadlines[max(0, slices.IndexFunc(deadlines, func(d deadline) bool { return d.NeededPasswordCount > 0 }))]
+	return deadlines[max(0, slices.IndexFunc(deadlines, func(d passwordLoginsEndNotice) bool { return d.NeededPasswordCount > 0 }))]
 }

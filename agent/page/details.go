@@ -21,10 +21,10 @@ type statusDetails struct {
 }
 
 type usage struct {
-	LastRead *time.Time `json:"last_read_time"`
-	Reads    int        `json:"reads_24h"`
-	Readers  int        `json:"readers_24h"`
-	Since    *time.Time `json:"since"`
+	LastRead       *time.Time `json:"last_read_time"`
+	ReadCount24h   int        `json:"reads_24h"`
+	ReaderCount24h int        `json:"readers_24h"`
+	CountedSince   *time.Time `json:"since"`
 }
 
 // parseStatusDetails parses the status's raw JSON. It ignores errors, so that a field changed by a newer engine does not break the page.
@@ -55,8 +55,8 @@ type fact struct {
 	Command command
 }
 
-// observations returns the directory's data about the user in a fixed order, followed by any fields added by a newer engine.
-func (s statusDetails) observations(now time.Time) []fact {
+// directoryFacts returns the directory's data about the user in a fixed order, followed by any fields added by a newer engine.
+func (s statusDetails) directoryFacts(now time.Time) []fact {
 	order := []string{
 		"observed_time", "found", "active", "locked", "lock_reason", "locked_since", "expired", "must_change", "cannot_expire",
 		"password_set_time", "login_attempts", "roles",
@@ -70,14 +70,14 @@ func (s statusDetails) observations(now time.Time) []fact {
 	var facts []fact
 	for _, name := range order {
 		if value, known := s.DirectoryView[name]; known {
-			facts = append(facts, observation(name, value, now))
+			facts = append(facts, directoryFact(name, value, now))
 		}
 	}
 	return facts
 }
 
-// observation formats one field of the directory's data about the user, and highlights a value that indicates a problem.
-func observation(name string, value any, now time.Time) fact {
+// directoryFact formats one field of the directory's data about the user, and highlights a value that indicates a problem.
+func directoryFact(name string, value any, now time.Time) fact {
 	f := fact{Term: humanize(strings.TrimSuffix(name, "_time"))}
 	switch v := value.(type) {
 	case bool:
@@ -100,21 +100,21 @@ func observation(name string, value any, now time.Time) fact {
 	case []any:
 		var texts []string
 		for _, each := range v {
-			texts = append(texts, plain(each))
+			texts = append(texts, stringOrJSON(each))
 		}
 		f.Text = strings.Join(texts, ", ")
 		if len(v) == 0 {
 			f.Text = "none"
 		}
 	default:
-		f.Text = plain(v)
+		f.Text = stringOrJSON(v)
 	}
 
 	return f
 }
 
-// plain returns a string unchanged, and any other value as JSON.
-func plain(value any) string {
+// stringOrJSON returns a string unchanged, and any other value as JSON.
+func stringOrJSON(value any) string {
 	if text, isText := value.(string); isText {
 		return text
 	}

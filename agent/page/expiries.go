@@ -9,7 +9,7 @@ import (
 
 // expiryHistogram is a histogram of password expiries by week.
 type expiryHistogram struct {
-	Weeks                         []week
+	Weeks                         []expiryWeekBar
 	Past                          int // passwords that have expired
 	Later                         int // passwords that expire after the last week
 	NoDate                        int
@@ -17,8 +17,8 @@ type expiryHistogram struct {
 	EndDateText, SortByExpiryLink string // the histogram's end date, and a link to the list sorted by expiry
 }
 
-// week is one bar of the histogram.
-type week struct {
+// expiryWeekBar is one bar of the histogram.
+type expiryWeekBar struct {
 	From    moment
 	Label   string // the first day; set only for some weeks, so that labels do not overlap
 	Count   int
@@ -34,15 +34,15 @@ const (
 
 // expiryHistogramOf returns the histogram, or nil if it would have no bar.
 func expiryHistogramOf(all []statusRow, q query, now time.Time) *expiryHistogram {
-	h := expiryHistogram{Weeks: make([]week, weeksAhead), SortByExpiryLink: query{Sort: byExpiry, Page: 1, Size: q.Size, Refresh: q.Refresh}.listLink()}
+	h := expiryHistogram{Weeks: make([]expiryWeekBar, weeksAhead), SortByExpiryLink: query{Sort: byExpiry, Page: 1, Size: q.Size, Refresh: q.Refresh}.listLink()}
 	highest := 0
 	for _, r := range all {
 		end := effectivePasswordExpiry(r, now)
 		switch {
 		case r.Access == account.AccessToken: // an integration without a password is not counted
-		case r.MaxAgeUnenforced():
+		case r.ExpiresByPolicyOnly():
 			h.Unenforced++
-		case end == nil || end.IsZero() || r.FaultBeforeExpiry(now) == estate.PasswordMustChange:
+		case end == nil || end.IsZero() || r.PrematurePasswordFault(now) == estate.PasswordMustChange:
 			h.NoDate++
 		case !now.Before(*end):
 			h.Past++
@@ -75,4 +75,4 @@ func expiryHistogramOf(all []statusRow, q query, now time.Time) *expiryHistogram
 }
 
 // Top returns the bar's distance from the top, in percent.
-func (w week) Top() int { return 100 - w.Height }
+func (w expiryWeekBar) Top() int { return 100 - w.Height }

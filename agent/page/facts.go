@@ -11,13 +11,13 @@ import (
 )
 
 // newPanel returns a panel of the facts that have a value.
-func newPanel(title string, facts ...fact) panel {
+func newPanel(title string, facts ...fact) factPanel {
 	known := slices.DeleteFunc(facts, func(f fact) bool { return f.Text == "" && !f.At.Known })
-	return panel{Title: title, Facts: known}
+	return factPanel{Title: title, Facts: known}
 }
 
 // credentialFacts returns the panel of the password or the client secret.
-func credentialFacts(r statusRow, now time.Time) panel {
+func credentialFacts(r statusRow, now time.Time) factPanel {
 	if r.HasClientSecret() {
 		return secretFacts(r, now)
 	}
@@ -30,7 +30,7 @@ func credentialFacts(r statusRow, now time.Time) panel {
 	if !e.At.Known {
 		expires.Text = e.Label
 		expires.Note = ""
-	} else if r.MaxAgeUnenforced() {
+	} else if r.ExpiresByPolicyOnly() {
 		expires.Term = "Maximum age"
 		expires.Note = "Oracle does not expire this password."
 	}
@@ -52,7 +52,7 @@ func credentialFacts(r statusRow, now time.Time) panel {
 }
 
 // secretFacts returns the Client secret panel.
-func secretFacts(r statusRow, now time.Time) panel {
+func secretFacts(r statusRow, now time.Time) factPanel {
 	e := secretExpiryOf(r, now)
 	limit := fact{Term: "Maximum age", At: e.At, Tone: e.Tone, Note: "Oracle does not expire this secret."}
 	if !e.At.Known {
@@ -61,7 +61,7 @@ func secretFacts(r statusRow, now time.Time) panel {
 
 	return newPanel("Client secret",
 		fact{Term: "Client ID", Text: r.ClientID, Code: true},
-		fact{Term: "Set", At: momentOf(r.SecretSet, now)},
+		fact{Term: "Set", At: momentOf(r.ClientSecretSetAt, now)},
 		limit,
 		fact{Term: "Version", Text: fmt.Sprint(r.CredentialVersion)},
 		fact{Term: "Policy", Text: r.Policy, Code: true},
@@ -70,10 +70,10 @@ func secretFacts(r statusRow, now time.Time) panel {
 
 // maxAgeText describes the maximum password age and its source.
 func maxAgeText(rules estate.PasswordRules) string {
-	if rules.MaxAge <= 0 {
+	if rules.MaxAgeSeconds <= 0 {
 		return ""
 	}
-	return fmt.Sprintf("at an age of %s, from the %s", span(time.Duration(rules.MaxAge)*time.Second), rules.Source)
+	return fmt.Sprintf("at an age of %s, from the %s", durationText(time.Duration(rules.MaxAgeSeconds)*time.Second), rules.Source)
 }
 
 // passwordDateSourceText describes the source of password_set_time.
@@ -92,7 +92,7 @@ func passwordDateSourceText(source string) string {
 	return source
 }
 
-func checkFacts(r statusRow, now time.Time) panel {
+func checkFacts(r statusRow, now time.Time) factPanel {
 	next := fact{Term: "Next check", At: momentOf(r.NextCheck, now)}
 	if !next.At.Known {
 		next.Text = "none is scheduled"
@@ -107,15 +107,15 @@ func checkFacts(r statusRow, now time.Time) panel {
 	if r.InconclusiveCheckCount > 0 {
 		failures.Text = count(r.InconclusiveCheckCount, "check in a row", "checks in a row")
 	}
-	if r.FailingURL != "" {
+	if r.FailingDomainURL != "" {
 		failures.Term = "Domain unreachable"
-		failures.Note = oracle.Host(r.FailingURL)
+		failures.Note = oracle.Host(r.FailingDomainURL)
 	}
 	return newPanel("Checks", last, fact{Term: "Last accepted login", At: momentOf(r.LastSuccess, now)}, next, failures)
 }
 
 // guardFacts returns the panel of the lockout guard.
-func guardFacts(r statusRow, s statusDetails, now time.Time) panel {
+func guardFacts(r statusRow, s statusDetails, now time.Time) factPanel {
 	var facts []fact
 	if g := guardOf(r, now); g.Label == holdLabel {
 		facts = []fact{
@@ -138,7 +138,7 @@ func guardFacts(r statusRow, s statusDetails, now time.Time) panel {
 		})
 	}
 
-	if left := attemptsLeft(r); left != nil {
+	if left := attemptsBeforeLockout(r); left != nil {
 		facts = append(facts, fact{Term: "Left before lockout", Text: count(*left, "failed login", "failed logins")})
 	}
 	return newPanel("Lockout guard", facts...)
@@ -152,9 +152,9 @@ func toneOfCount(n int) tone {
 }
 
 // rotationFacts returns the Rotation panel.
-func rotationFacts(r statusRow, now time.Time) panel {
+func rotationFacts(r statusRow, now time.Time) factPanel {
 	directory := fact{Term: "Directory", Text: r.Directory, Code: true}
-	if r.Access == account.AccessToken && r.RotationError == "" && !rotating(r) {
+	if r.Access == account.AccessToken && r.RotationError == "" && !isRotationUnderWay(r) {
 		return newPanel("Rotation", fact{Term: "Next rotation", Text: "none: there is no password"}, directory)
 	}
 
@@ -167,11 +167,11 @@ func rotationFacts(r statusRow, now time.Time) panel {
 	if r.RotationOff() {
 		next.Text = "not rotating yet"
 		next.Note = "Once applications read the password from this engine, run:"
-		next.Command = command{Line: r.vault().Patch("integrations/"+r.Name, "auto_rotate=true"), NoHighlight: true}
+		next.Command = command{Line: r.commandBuilder().Patch("integrations/"+r.Name, "auto_rotate=true"), NoHighlight: true}
 	}
 
 	phase := fact{Term: "Now", Text: phaseText(r.RotationPhase)}
-	if rotating(r) {
+	if isRotationUnderWay(r) {
 		phase.Tone = rotation.Tone
 	}
 
@@ -185,9 +185,9 @@ func rotationFacts(r statusRow, now time.Time) panel {
 }
 
 // tokenFacts returns the Token panel, which is empty if the integration has neither a signer nor a client secret.
-func tokenFacts(r statusRow, now time.Time) panel {
+func tokenFacts(r statusRow, now time.Time) factPanel {
 	if r.Token == nil {
-		return panel{}
+		return factPanel{}
 	}
 
 	ends := fact{Term: "Certificate expiry", At: momentOf(r.Token.CertificateExpiry, now)}
@@ -203,7 +203,7 @@ func tokenFacts(r statusRow, now time.Time) panel {
 	}
 
 	switch {
-	case tokenInDoubt(r):
+	case problemMayAffectTokens(r):
 		state = fact{Term: "State", Text: "not known", Note: "The problem above may stop tokens too."}
 	case state.Tone == toneOK:
 		state.Tone = toneQuiet
@@ -214,9 +214,9 @@ func tokenFacts(r statusRow, now time.Time) panel {
 
 // usageFacts returns the Use panel, which counts the reads of the credential. The panel is empty for a client secret with no recorded read,
 // because an older engine does not count reads of client secrets, so a count of zero could be wrong.
-func usageFacts(r statusRow, s statusDetails, now time.Time) panel {
+func usageFacts(r statusRow, s statusDetails, now time.Time) factPanel {
 	if s.Usage == nil || (r.HasClientSecret() && s.Usage.LastRead == nil) {
-		return panel{}
+		return factPanel{}
 	}
 
 	// The figures can be as old as the last check, because reading the credential does not always update the engine's status report.
@@ -226,7 +226,7 @@ func usageFacts(r statusRow, s statusDetails, now time.Time) panel {
 		read.Text = "not since the engine started"
 	}
 
-	reads := fmt.Sprintf("%s by %s", count(s.Usage.Reads, "read", "reads"), count(s.Usage.Readers, "reader", "readers"))
+	reads := fmt.Sprintf("%s by %s", count(s.Usage.ReadCount24h, "read", "reads"), count(s.Usage.ReaderCount24h, "reader", "readers"))
 	return newPanel("Use", read, fact{Term: "In 24 hours", Text: reads, Note: asOf},
-		fact{Term: "Counted since", At: momentOf(s.Usage.Since, now)})
+		fact{Term: "Counted since", At: momentOf(s.Usage.CountedSince, now)})
 }

@@ -8,10 +8,10 @@ import (
 
 // guard is the view of an account's lockout guard.
 type guard struct {
-	Label  string // empty if the guard has nothing to report
-	Until  moment // when logins resume; zero if an operator must release the hold
-	Detail string // the counts of failed logins; may be empty
-	Tone   tone
+	Label            string // empty if the guard has nothing to report
+	Until            moment // when logins resume; zero if an operator must release the hold
+	FailedLoginsText string // the counts of failed logins; may be empty
+	Tone             tone
 }
 
 // The states of the lockout guard, numbered so that the most urgent sorts first.
@@ -41,14 +41,14 @@ const holdLabel = "the engine waits"
 
 func guardOf(r statusRow, now time.Time) guard {
 	counts := failureCounts(r)
-	g := guard{Detail: strings.Join(counts, ", "), Tone: toneQuiet}
+	g := guard{FailedLoginsText: strings.Join(counts, ", "), Tone: toneQuiet}
 	switch guardRank(r, now) {
 	case guardHeldUntilRelease, guardHeldUntilTime:
 		g.Label = holdLabel
 		g.Until = momentOf(r.HeldUntil, now)
 	case guardHasFailedLogins:
 		g.Label = counts[0]
-		g.Detail = strings.Join(counts[1:], ", ")
+		g.FailedLoginsText = strings.Join(counts[1:], ", ")
 		g.Tone = toneWarning
 	}
 
@@ -63,7 +63,7 @@ func failureCounts(r statusRow) []string {
 	if r.ForeignFailedLogins != nil && *r.ForeignFailedLogins > 0 {
 		parts = append(parts, fmt.Sprintf("%d failed from other clients", *r.ForeignFailedLogins))
 	}
-	if left := attemptsLeft(r); left != nil && len(parts) > 0 {
+	if left := attemptsBeforeLockout(r); left != nil && len(parts) > 0 {
 		parts = append(parts, fmt.Sprintf("%d left before lockout", *left))
 	}
 

@@ -18,9 +18,9 @@ type indexView struct {
 	NextToExpire             *integrationLine // the integration whose password expires next
 	AssumedExpiryText        string           // a sentence about the passwords whose expiry is assumed
 	SeverityTallies          []severityTally
-	KeywordTallies           []keywordTally
-	Unread                   []mountLine // mounts that cannot be read
-	Deadlines                []deadline
+	KeywordTallies           []integrationCountLink
+	UnreadableMounts         []mountLine // mounts that cannot be read
+	Deadlines                []passwordLoginsEndNotice
 	UnfinishedMigrationsLink string // a link to the integrations that have not finished the move to tokens
 	OnlyPodHost              string // the host of the only pod, or "" if there are several
 	Problems                 []problemEntry
@@ -67,18 +67,18 @@ func mountLines(s estate.Snapshot, now time.Time) []mountLine {
 			Up:               m.Up,
 			EverRead:         m.Revision != "",
 			Fault:            m.ReadFault,
-			AsOf:             momentOf(&m.Generated, now),
+			AsOf:             momentOf(&m.ReportGeneratedAt, now),
 			IntegrationCount: len(m.Statuses),
 			Version:          m.Version,
 			SweepFinishedAt:  momentOf(m.Sweep.Finished, now),
 			DueTaskCount:     m.Sweep.Due,
 		}
 		if lag := time.Duration(m.Sweep.LagSeconds) * time.Second; lag > 0 {
-			l.SweepLagText = span(lag)
+			l.SweepLagText = durationText(lag)
 			l.SweepIsLate = lag >= lateLag
 		}
 		if !l.Up && l.EverRead {
-			l.StaleDataText = "as of " + relative(m.Generated, now)
+			l.StaleDataText = "as of " + relative(m.ReportGeneratedAt, now)
 		}
 
 		lines = append(lines, l)
@@ -96,11 +96,11 @@ func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 		Now:                      momentAt(now, now),
 		Notifications:            notificationsOf(s.Notifications, now),
 		Deadlines:                deadlinesOf(s.Mounts, now),
-		UnfinishedMigrationsLink: query{Step: stepUnfinished, Size: q.Size, Refresh: q.Refresh}.listLink(),
+		UnfinishedMigrationsLink: query{MigrationStep: stepUnfinished, Size: q.Size, Refresh: q.Refresh}.listLink(),
 	}
 	for _, m := range v.Mounts {
 		if !m.Up {
-			v.Unread = append(v.Unread, m)
+			v.UnreadableMounts = append(v.UnreadableMounts, m)
 		}
 	}
 
@@ -117,7 +117,7 @@ func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 	allProblems.Severity = cmp.Or(q.Severity, severityAttention)
 	v.AllProblemsLink = allProblems.listLink()
 
-	v.KeywordTallies = keywordTalliesOf(all, q)
+	v.KeywordTallies = integrationCountLinksOf(all, q)
 	v.SeverityTallies = severityTalliesOf(all, q)
 	v.List = integrationListOf(s, all, q, now)
 	v.NextToExpire = nextExpiry(all, now)
@@ -125,7 +125,7 @@ func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 	v.nameOnlyPodOnce(all)
 
 	// If the mounts were read and are empty, the page shows how to add the first integration.
-	v.ShowGettingStarted = len(all) == 0 && len(s.Mounts) > 0 && len(v.Unread) == 0 && s.AllMountsRead()
+	v.ShowGettingStarted = len(all) == 0 && len(s.Mounts) > 0 && len(v.UnreadableMounts) == 0 && s.AllMountsRead()
 
 	// The expiry histogram and the migration summary cover all integrations. A filtered page omits them, because they would appear
 	// between the search form and its results.
@@ -246,7 +246,7 @@ func countRows(all []statusRow, match func(statusRow) bool) int {
 // shows. It returns "" if there are none.
 func assumedExpiryText(all []statusRow, now time.Time) string {
 	n := countRows(all, func(r statusRow) bool {
-		return r.ExpiryAssumed(now) && !r.UnusableBeforeExpiry(now) && !r.MaxAgeUnenforced()
+		return r.ExpiryFromAssumedAge(now) && !r.PasswordEndedBeforeExpiry(now) && !r.ExpiresByPolicyOnly()
 	})
 	if n == 0 {
 		return ""
@@ -258,7 +258,7 @@ func assumedExpiryText(all []statusRow, now time.Time) string {
 func nextExpiry(all []statusRow, now time.Time) *integrationLine {
 	var next *statusRow
 	for i, r := range all {
-		if end := effectivePasswordExpiry(r, now); end != nil && now.Before(*end) && !r.MaxAgeUnenforced() && (next == nil || end.Before(*next.Expiry)) {
+		if end := effectivePasswordExpiry(r, now); end != nil && now.Before(*end) && !r.ExpiresByPolicyOnly() && (next == nil || end.Before(*next.Expiry)) {
 			next = &all[i]
 		}
 	}

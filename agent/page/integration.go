@@ -25,8 +25,8 @@ type integrationView struct {
 	Standby           *accountCard
 	LifetimeChart     *chart
 	ChecksChart       *chart
-	Step              *migrationAdvice // nil if the engine does not support tokens
-	Facts             []panel
+	MigrationAdvice   *migrationAdvice // nil if the engine does not support tokens
+	Facts             []factPanel
 	LastRolesChange   fact // zero if no change of the user's roles is known
 	NoPassword        bool
 	History           []eventLine
@@ -35,8 +35,8 @@ type integrationView struct {
 	Now          moment
 }
 
-// panel is a few facts under one heading.
-type panel struct {
+// factPanel is a few facts under one heading.
+type factPanel struct {
 	Title string
 	Facts []fact
 }
@@ -51,8 +51,8 @@ type eventLine struct {
 	Version         int64
 	Actor           string
 	SameState       bool
-	Result          *badge // a rotation's result, or nil
-	Account         string
+	RotationResult  *badge // a rotation's result, or nil
+	Username        string
 	RolesChangeText string
 }
 
@@ -66,8 +66,8 @@ func integrationOf(r statusRow, history historyResult, now time.Time, f frame) i
 		Now:           momentAt(now, now),
 		Mount:         mountLines(estate.Snapshot{Mounts: []estate.Mount{*r.mount}}, now)[0],
 		LifetimeChart: lifetimeChartOf(r, history.events, now),
-		ChecksChart:   checksOf(r, now),
-		Facts: []panel{
+		ChecksChart:   checkTimesChartOf(r, now),
+		Facts: []factPanel{
 			credentialFacts(r, now),
 			checkFacts(r, now),
 			guardFacts(r, s, now),
@@ -77,24 +77,24 @@ func integrationOf(r statusRow, history historyResult, now time.Time, f frame) i
 		},
 		History:           eventLines(history.events, now),
 		NoPassword:        r.Access == account.AccessToken,
-		ReadStatusCommand: r.vault().Read("status/" + r.Name),
+		ReadStatusCommand: r.commandBuilder().Read("status/" + r.Name),
 	}
 
-	v.Facts = slices.DeleteFunc(v.Facts, func(p panel) bool { return len(p.Facts) == 0 })
+	v.Facts = slices.DeleteFunc(v.Facts, func(p factPanel) bool { return len(p.Facts) == 0 })
 
 	// If the engine supports tokens, the page shows the next step of the move to them.
 	if r.Access != "" {
 		step := migrationAdviceOf(r, now, len(r.Usage.Readers))
-		repairComesFirst := r.Action != "" || needsAttention(r)
+		repairComesFirst := r.RepairCommand != "" || needsAttention(r)
 		step.Action.NoHighlight = step.Action.NoHighlight || repairComesFirst
 		if step.aboutToken() && r.Token.Reason == r.Reason {
 			step.diagnosis = diagnosis{Message: "The cause and its repair are at the top of this page."}
 		}
-		v.Step = &step
+		v.MigrationAdvice = &step
 	}
 
 	if c := r.RolesChange; c != nil {
-		v.LastRolesChange = fact{Term: c.Account, Text: c.String(), At: momentAt(c.Time, now)}
+		v.LastRolesChange = fact{Term: c.Username, Text: c.String(), At: momentAt(c.Time, now)}
 	}
 	if history.fault != nil {
 		v.HistoryFault = history.fault.Error()
@@ -102,8 +102,8 @@ func integrationOf(r statusRow, history historyResult, now time.Time, f frame) i
 	if len(s.Standby) > 0 && string(s.Standby) != "null" {
 		v.Standby = standbyOf(r, s, now)
 	}
-	if v.Step != nil && v.Standby != nil && v.Standby.Action.Line != "" {
-		v.Step.Action.NoHighlight = true // the command that repairs the standby account must be run before the migration's
+	if v.MigrationAdvice != nil && v.Standby != nil && v.Standby.Action.Line != "" {
+		v.MigrationAdvice.Action.NoHighlight = true // the command that repairs the standby account must be run before the migration's
 	}
 
 	v.Frame.Title = r.Name + ": " + v.Line.Badge.Label
@@ -117,19 +117,19 @@ const (
 	fewMore      = 5
 )
 
-// Recent returns the events that are not collapsed.
-func (v integrationView) Recent() []eventLine {
+// RecentEvents returns the events that are not collapsed.
+func (v integrationView) RecentEvents() []eventLine {
 	if len(v.History) <= recentEvents+fewMore {
 		return v.History
 	}
 	return v.History[:recentEvents]
 }
 
-// Older returns the events that the page hides until the reader expands the list.
-func (v integrationView) Older() []eventLine { return v.History[len(v.Recent()):] }
+// OlderEvents returns the events that the page hides until the reader expands the list.
+func (v integrationView) OlderEvents() []eventLine { return v.History[len(v.RecentEvents()):] }
 
-// Oldest returns the earliest event, or the zero value if there is none.
-func (v integrationView) Oldest() eventLine {
+// OldestEvent returns the earliest event, or the zero value if there is none.
+func (v integrationView) OldestEvent() eventLine {
 	if len(v.History) == 0 {
 		return eventLine{}
 	}
@@ -148,7 +148,7 @@ func standbyOf(r statusRow, s statusDetails, now time.Time) *accountCard {
 	other := statusRow{Status: &status, mount: r.mount}
 	extra := parseStatusDetails(&status)
 	a := accountOf(other, extra, now)
-	a.Action.NoHighlight = r.Action != ""
+	a.Action.NoHighlight = r.RepairCommand != ""
 	a.StandbyFacts = slices.Concat(credentialFacts(other, now).Facts, checkFacts(other, now).Facts, guardFacts(other, extra, now).Facts)
 	return &a
 }
@@ -180,18 +180,18 @@ func eventLines(events []estate.Event, now time.Time) []eventLine {
 			Version:         e.CredentialVersion,
 			Actor:           actorText(e.Actor),
 			SameState:       e.FromState == e.ToState,
-			Account:         e.Account,
+			Username:        e.Username,
 			RolesChangeText: estate.RolesChange{Added: e.RolesAdded, Removed: e.RolesRemoved}.String(),
 			Tone:            to.Tone,
 		}
 
-		if e.Result != "" {
-			view.Result = &badge{Label: e.Result, Tone: toneOK}
-			if e.Result != string(account.ResultRotated) {
-				view.Result.Tone = toneWarning
+		if e.RotationResult != "" {
+			view.RotationResult = &badge{Label: e.RotationResult, Tone: toneOK}
+			if e.RotationResult != string(account.ResultRotated) {
+				view.RotationResult.Tone = toneWarning
 			}
-			if toneRank(view.Result.Tone) < toneRank(view.Tone) { // highlight a failed rotation even if the state stayed ok
-				view.Tone = view.Result.Tone
+			if toneRank(view.RotationResult.Tone) < toneRank(view.Tone) { // highlight a failed rotation even if the state stayed ok
+				view.Tone = view.RotationResult.Tone
 			}
 		}
 

@@ -178,7 +178,7 @@ func TestFieldsOfUnexpectedTypeAreSkipped(t *testing.T) {
 
 func TestNoChartWithoutDates(t *testing.T) {
 	bare := estate.Mount{
-		Path: "m", Up: true, Revision: "r", Generated: now,
+		Path: "m", Up: true, Revision: "r", ReportGeneratedAt: now,
 		Statuses: []estate.Status{{Mount: "m", Name: "bare", State: "unchecked", Severity: "unknown"}},
 	}
 

@@ -52,11 +52,11 @@ func stateBadge(state account.State, severity account.Severity) badge {
 // badgeOf returns the badge of an integration. It names the state, unless the state's name would mislead.
 func badgeOf(r statusRow) badge {
 	m := stateBadge(r.State, severityOf(r))
-	if label := reasonLabel(r.Reason); label != "" {
+	if label := stateLabelOverride(r.Reason); label != "" {
 		m.Label = label
 	} else if r.State == account.StateOK && needsAttention(r) {
 		m.Label = "Needs attention"
-	} else if r.Reason == account.ReasonExpiring && r.MaxAgeUnenforced() {
+	} else if r.Reason == account.ReasonExpiring && r.ExpiresByPolicyOnly() {
 		m.Label = "Near maximum age"
 	}
 	return m
@@ -65,9 +65,9 @@ func badgeOf(r statusRow) badge {
 // disabledInVault is the badge label of an integration or signer that an operator has disabled.
 const disabledInVault = "Disabled in Vault"
 
-// reasonLabel returns a badge label for a reason whose state would mislead: the state is ok despite the problem, or its name does not
+// stateLabelOverride returns a badge label for a reason whose state would mislead: the state is ok despite the problem, or its name does not
 // describe the problem well. For all other reasons, it returns "".
-func reasonLabel(reason account.Reason) string {
+func stateLabelOverride(reason account.Reason) string {
 	switch reason { //nolint:exhaustive // the state names the others
 	case account.ReasonDisabledInVault:
 		return disabledInVault
@@ -123,7 +123,7 @@ func humanize(code string) string {
 	return string(unicode.ToUpper(first)) + text[width:]
 }
 
-func confidenceText(c account.Confidence) string {
+func confidenceText(c account.StateConfidence) string {
 	switch c {
 	case account.Confirmed:
 		return "as observed"

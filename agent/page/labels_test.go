@@ -55,7 +55,7 @@ func TestEveryEnumValueHasTextOrTone(t *testing.T) {
 			t.Errorf("the event %s has no words", k)
 		}
 	}
-	for _, c := range []account.Confidence{account.Confirmed, account.Inferred, account.NoConfidence} {
+	for _, c := range []account.StateConfidence{account.Confirmed, account.Inferred, account.NoConfidence} {
 		if words := confidenceText(c); words == string(c) {
 			t.Errorf("the confidence %s has no words", c)
 		}
@@ -122,22 +122,22 @@ func TestGuardOf(t *testing.T) {
 		word, detail string
 		tone         tone
 	}{
-		"free": {estate.Status{AttemptsLeft: &five}, "", "", toneQuiet},
+		"free": {estate.Status{AttemptsBeforeLockout: &five}, "", "", toneQuiet},
 		"waits for an operator": {
-			estate.Status{Held: true, RefusedLogins: 2, AttemptsLeft: &five},
+			estate.Status{Held: true, RefusedLogins: 2, AttemptsBeforeLockout: &five},
 			holdLabel, "2 failed logins, 5 left before lockout", toneQuiet,
 		},
 		"timed hold":            {estate.Status{Held: true, HeldUntil: &later, RefusedLogins: 1}, holdLabel, "1 failed login", toneQuiet},
 		"a hold that is over":   {estate.Status{Held: true, HeldUntil: &past, RefusedLogins: 1}, "1 failed login", "", toneWarning},
 		"an end without a hold": {estate.Status{HeldUntil: &later}, "", "", toneQuiet},
-		"other clients failed": {estate.Status{ForeignFailedLogins: &two, AttemptsLeft: &two},
+		"other clients failed": {estate.Status{ForeignFailedLogins: &two, AttemptsBeforeLockout: &two},
 			"2 failed from other clients", "2 left before lockout", toneWarning},
 		"hold over, no failures": {estate.Status{Held: true, HeldUntil: &past}, "", "", toneQuiet},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got := guardOf(statusRow{Status: &tt.status}, now)
-			if got.Label != tt.word || got.Detail != tt.detail || got.Tone != tt.tone {
-				t.Errorf("it %q, %q, %s", got.Label, got.Detail, got.Tone)
+			if got.Label != tt.word || got.FailedLoginsText != tt.detail || got.Tone != tt.tone {
+				t.Errorf("it %q, %q, %s", got.Label, got.FailedLoginsText, got.Tone)
 			}
 			if got.Until.Known != (name == "timed hold") {
 				t.Errorf("until %+v", got.Until)

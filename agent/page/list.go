@@ -56,7 +56,7 @@ type pageLink struct {
 func integrationListOf(s estate.Snapshot, all []statusRow, q query, now time.Time) integrationList {
 	chosen := selectResultPage(all, q, now)
 	l := integrationList{
-		ShowsMigrationSteps: q.Step != "",
+		ShowsMigrationSteps: q.MigrationStep != "",
 		Headings:            headings(q),
 		StepOptions:         stepOptions(all, q),
 		SearchText:          q.SearchText,
@@ -65,10 +65,10 @@ func integrationListOf(s estate.Snapshot, all []statusRow, q query, now time.Tim
 		Filtered:            q.filtered(),
 		HasDropdownFilter:   q.hasDropdownFilter(),
 		UnfilteredLink:      q.withoutFilters().topOfPageLink(),
-		MatchCount:          formatInt(chosen.total),
+		MatchCount:          formatInt(chosen.matchCount),
 		UnfilteredCount:     formatInt(len(all)),
 		Page:                chosen.page,
-		LastPage:            chosen.pages,
+		LastPage:            chosen.pageCount,
 		FirstRowNumber:      "0",
 		LastRowNumber:       "0",
 		StateOptions:        stateOptions(q),
@@ -78,7 +78,7 @@ func integrationListOf(s estate.Snapshot, all []statusRow, q query, now time.Tim
 	if q.Size != defaultSize {
 		l.Size = q.Size
 	}
-	if chosen.total > pageSizes()[0] {
+	if chosen.matchCount > pageSizes()[0] {
 		l.Sizes = sizeLinks(q)
 	}
 	if q.Sort != byUrgency {
@@ -100,11 +100,11 @@ func integrationListOf(s estate.Snapshot, all []statusRow, q query, now time.Tim
 	if chosen.page > 1 {
 		l.Prev = q.withPage(chosen.page - 1).listLink()
 	}
-	if chosen.page < chosen.pages {
+	if chosen.page < chosen.pageCount {
 		l.Next = q.withPage(chosen.page + 1).listLink()
 	}
 
-	l.Pages = pageLinks(q, chosen.page, chosen.pages)
+	l.Pages = pageLinks(q, chosen.page, chosen.pageCount)
 	return l
 }
 
@@ -153,7 +153,7 @@ func headings(q query) []heading {
 	}
 
 	// In the view of the move to tokens, columns that cannot be sorted follow the first three.
-	if q.Step != "" {
+	if q.MigrationStep != "" {
 		all = append(all[:3:3], named{"Access", ""}, named{"Password read by", ""}, named{"Next step", ""})
 	}
 
@@ -221,13 +221,13 @@ func mountOptions(s estate.Snapshot, q query) []option {
 
 // stepOptions returns the options of the step filter, or nil if no engine supports tokens.
 func stepOptions(all []statusRow, q query) []option {
-	if q.Step == "" && !slices.ContainsFunc(all, func(r statusRow) bool { return r.Access != "" }) {
+	if q.MigrationStep == "" && !slices.ContainsFunc(all, func(r statusRow) bool { return r.Access != "" }) {
 		return nil
 	}
-	options := []option{{Label: "any", Chosen: q.Step == ""}, {Value: stepUnfinished, Label: "not finished", Chosen: q.Step == stepUnfinished}}
+	options := []option{{Label: "any", Chosen: q.MigrationStep == ""}, {Value: stepUnfinished, Label: "not finished", Chosen: q.MigrationStep == stepUnfinished}}
 	for _, s := range steps() {
 		if s != estate.StepUnknown {
-			options = append(options, option{Value: string(s), Label: stepLabel(s), Chosen: q.Step == string(s)})
+			options = append(options, option{Value: string(s), Label: stepLabel(s), Chosen: q.MigrationStep == string(s)})
 		}
 	}
 	return options

@@ -58,11 +58,13 @@ func staleDataText(r statusRow, now time.Time) string {
 	if r.mount.Up {
 		return ""
 	}
-	return "as of " + relative(r.mount.Generated, now)
+	return "as of " + relative(r.mount.ReportGeneratedAt, now)
 }
 
-// rotating reports whether a rotation has begun and not ended.
-func rotating(r statusRow) bool { return r.RotationPhase != "" && r.RotationPhase != account.PhaseIdle }
+// isRotationUnderWay reports whether a rotation has begun and not ended.
+func isRotationUnderWay(r statusRow) bool {
+	return r.RotationPhase != "" && r.RotationPhase != account.PhaseIdle
+}
 
 func rotationOf(r statusRow, now time.Time) rotationView {
 	t := rotationView{Label: "not scheduled", Tone: toneQuiet, Next: momentOf(r.NextRotation, now)}
@@ -70,7 +72,7 @@ func rotationOf(r statusRow, now time.Time) rotationView {
 	case r.RotationPhase == account.PhaseUnresolved:
 		t.Label = "unresolved"
 		t.Tone = toneCritical
-	case rotating(r):
+	case isRotationUnderWay(r):
 		t.Label = "in progress"
 		t.Tone = toneWarning
 	case r.RotationError != "":

@@ -9,15 +9,15 @@ import (
 
 // notifications is the template data for the daemon's own notifications.
 type notifications struct {
-	Failing         []receiverLine
-	PartlyDelivered []receiverLine // receivers whose last message missed some recipients, or whose mail server deferred a probe
-	Unmatched       []receiverLine // receivers whose match setting, or a part of it, selects nothing
+	Failing         []receiverFaultLine
+	PartlyDelivered []receiverFaultLine // receivers whose last message missed some recipients, or whose mail server deferred a probe
+	Unmatched       []receiverFaultLine // receivers whose match setting, or a part of it, selects nothing
 	StateSaveFault  string
 	NoReceiver      bool
 }
 
-// receiverLine is a receiver with a fault.
-type receiverLine struct {
+// receiverFaultLine is a receiver with a fault.
+type receiverFaultLine struct {
 	Name, Fault  string
 	FailingSince moment
 	Waiting      int
@@ -31,18 +31,18 @@ func notificationsOf(n *estate.NotifierStatus, now time.Time) notifications {
 	v := notifications{StateSaveFault: n.SentLogFault, NoReceiver: len(n.Receivers) == 0}
 	for _, r := range n.Receivers {
 		if r.Failing() {
-			v.Failing = append(v.Failing, receiverLine{
+			v.Failing = append(v.Failing, receiverFaultLine{
 				Name:         r.Name,
 				Fault:        r.Fault,
 				FailingSince: momentAt(r.FailingSince, now),
 				Waiting:      r.Waiting,
 			})
 		} else if r.Fault != "" {
-			v.PartlyDelivered = append(v.PartlyDelivered, receiverLine{Name: r.Name, Fault: r.Fault})
+			v.PartlyDelivered = append(v.PartlyDelivered, receiverFaultLine{Name: r.Name, Fault: r.Fault})
 		}
 
 		if r.EmptyMatchWarning != "" {
-			v.Unmatched = append(v.Unmatched, receiverLine{Name: r.Name, Fault: r.EmptyMatchWarning})
+			v.Unmatched = append(v.Unmatched, receiverFaultLine{Name: r.Name, Fault: r.EmptyMatchWarning})
 		}
 	}
 

@@ -62,16 +62,16 @@ func pageSizes() []int { return []int{25, defaultSize, 100, 250, 500} }
 
 // query holds the filters, and the list's order and page. By default it selects all integrations, the most urgent first.
 type query struct {
-	SearchText string
-	State      string
-	Severity   string // an account.Severity or severityAttention
-	Mount      string
-	Step       string // an estate.MigrationStep or stepUnfinished; if set, the list shows migration steps
-	Sort       column
-	Descending bool
-	Page       int // starts at 1
-	Size       int
-	Refresh    bool
+	SearchText    string
+	State         string
+	Severity      string // an account.Severity or severityAttention
+	Mount         string
+	MigrationStep string // an estate.MigrationStep or stepUnfinished; if set, the list shows migration steps
+	Sort          column
+	Descending    bool
+	Page          int // starts at 1
+	Size          int
+	Refresh       bool
 }
 
 // readQuery parses the query parameters. It ignores invalid values, so that old bookmarks keep working.
@@ -91,7 +91,7 @@ func readQuery(values url.Values) query {
 	}
 
 	if step := values.Get(keyStep); step == stepUnfinished || slices.Contains(steps(), estate.MigrationStep(step)) {
-		q.Step = step
+		q.MigrationStep = step
 	}
 
 	name, down := strings.CutPrefix(values.Get(keySort), descendingTag)
@@ -138,7 +138,7 @@ func (q query) topOfPageLink() string {
 	set(keyState, q.State)
 	set(keySeverity, q.Severity)
 	set(keyMount, q.Mount)
-	set(keyStep, q.Step)
+	set(keyStep, q.MigrationStep)
 	set(keySort, q.sortText())
 
 	if q.Page > 1 {
@@ -178,7 +178,7 @@ func (q query) filtered() bool { return q.SearchText != "" || q.hasDropdownFilte
 
 // hasDropdownFilter reports whether q has a filter other than the search.
 func (q query) hasDropdownFilter() bool {
-	return q.State != "" || q.Severity != "" || q.Mount != "" || q.Step != ""
+	return q.State != "" || q.Severity != "" || q.Mount != "" || q.MigrationStep != ""
 }
 
 // withoutFilters returns a copy of q that has no filters and asks for the first page.

@@ -17,8 +17,8 @@ type statusRow struct {
 	mount *estate.Mount
 }
 
-// vault returns the builder of commands for the integration's mount.
-func (r statusRow) vault() shell.Mount { return shell.Mount(r.mount.Path) }
+// commandBuilder returns the builder of commands for the integration's mount.
+func (r statusRow) commandBuilder() shell.Mount { return shell.Mount(r.mount.Path) }
 
 func rowsOf(s estate.Snapshot) []statusRow {
 	n := 0
@@ -52,12 +52,12 @@ func find(s estate.Snapshot, path string) (statusRow, bool) {
 	return statusRow{}, false
 }
 
-// selection is one page of a query's results.
-type selection struct {
-	rows  []statusRow
-	total int // the number of matches on all pages
-	page  int // the requested page number, clamped to the last page
-	pages int // at least 1
+// resultPage is one page of a query's results.
+type resultPage struct {
+	rows       []statusRow
+	matchCount int // the number of matches on all pages
+	page       int // the requested page number, clamped to the last page
+	pageCount  int // at least 1
 }
 
 // words returns the search words in lower case.
@@ -76,14 +76,14 @@ func (q query) filter(all []statusRow, now time.Time) []statusRow {
 }
 
 // selectResultPage filters and sorts the rows, and returns the requested page.
-func selectResultPage(all []statusRow, q query, now time.Time) selection {
+func selectResultPage(all []statusRow, q query, now time.Time) resultPage {
 	kept := q.filter(all, now)
 	size := cmp.Or(q.Size, defaultSize)
-	chosen := selection{total: len(kept), pages: max(1, (len(kept)+size-1)/size)}
-	chosen.page = min(max(q.Page, 1), chosen.pages)
+	chosen := resultPage{matchCount: len(kept), pageCount: max(1, (len(kept)+size-1)/size)}
+	chosen.page = min(max(q.Page, 1), chosen.pageCount)
 	first := (chosen.page - 1) * size
 	last := min(first+size, len(kept))
-	slices.SortFunc(kept, q.order(now)) // no two rows are equal, because mount and name are unique
+	slices.SortFunc(kept, q.rowComparator(now)) // no two rows are equal, because mount and name are unique
 	chosen.rows = kept[first:last]
 	return chosen
 }
@@ -99,7 +99,7 @@ func (q query) matches(r statusRow, words []string, now time.Time) bool {
 		return false
 	case q.Severity != "" && q.Severity != severityAttention && string(severityOf(r)) != q.Severity:
 		return false
-	case !q.matchesStep(r, now):
+	case !q.matchesMigrationStep(r, now):
 		return false
 	case len(words) == 0:
 		return true
@@ -107,15 +107,15 @@ func (q query) matches(r statusRow, words []string, now time.Time) bool {
 
 	fields := []string{
 		r.Name, r.Username, r.ServerURL, r.mount.Path, r.Policy, string(r.State), string(r.Reason),
-		r.Owner, r.Description, r.Directory, reasonLabel(r.Reason),
+		r.Owner, r.Description, r.Directory, stateLabelOverride(r.Reason),
 	}
 	if r.Token != nil {
 		fields = append(fields, r.Token.Signer)
 	}
 
-	if q.Step != "" { // search the password's readers only in the migration view, because other views do not show them
+	if q.MigrationStep != "" { // search the password's readers only in the migration view, because other views do not show them
 		for _, reader := range r.Usage.RecentReaders(now) {
-			fields = append(fields, reader.Name, reader.Entity)
+			fields = append(fields, reader.Name, reader.EntityID)
 		}
 	}
 
@@ -136,7 +136,7 @@ func (q query) matchesDirectory(l directoryLine) bool {
 // The filters for states and steps select only integrations.
 func (q query) matchesSignerOrDirectory(mount string, severity tone, texts ...string) bool {
 	switch {
-	case q.State != "", q.Step != "", q.Mount != "" && mount != q.Mount:
+	case q.State != "", q.MigrationStep != "", q.Mount != "" && mount != q.Mount:
 		return false
 	case q.Severity == severityAttention && !estate.NeedsAttention(account.Severity(severity)):
 		return false
@@ -157,12 +157,12 @@ func (r statusRow) hasKeyword(word string) bool {
 	return (word == keywordRotationOff && r.RotationOff()) || (word == keywordRoles && r.RolesChange != nil)
 }
 
-func (q query) matchesStep(r statusRow, now time.Time) bool {
-	if q.Step == "" {
+func (q query) matchesMigrationStep(r statusRow, now time.Time) bool {
+	if q.MigrationStep == "" {
 		return true
 	}
-	step := stepOf(r, now)
-	return string(step) == q.Step || (q.Step == stepUnfinished && step != estate.StepDone && step != estate.StepUnknown)
+	step := nextMigrationStep(r, now)
+	return string(step) == q.MigrationStep || (q.MigrationStep == stepUnfinished && step != estate.StepDone && step != estate.StepUnknown)
 }
 
 // needsAttention reports whether r's severity is critical or warning, or is unknown while no check is scheduled.
@@ -180,8 +180,8 @@ func needsAttention(r statusRow) bool {
 // severityOf returns r's severity, or unknown if the agent does not recognize it.
 func severityOf(r statusRow) account.Severity { return estate.NormalizeSeverity(r.Severity) }
 
-// order returns the comparison function for q. Ties are broken by urgency, mount and name, always in ascending order.
-func (q query) order(now time.Time) func(a, z statusRow) int {
+// rowComparator returns the comparison function for q. Ties are broken by urgency, mount and name, always in ascending order.
+func (q query) rowComparator(now time.Time) func(a, z statusRow) int {
 	by := q.columnComparator(now)
 	return func(a, z statusRow) int {
 		return cmp.Or(by(a, z), urgency(a, z), strings.Compare(a.mount.Path, z.mount.Path), strings.Compare(a.Name, z.Name))
@@ -211,7 +211,7 @@ func (q query) columnComparator(now time.Time) func(a, z statusRow) int {
 		return func(a, z statusRow) int { return q.negateIfDescending(guardRank(a, now) - guardRank(z, now)) }
 	case byRotation:
 		return func(a, z statusRow) int {
-			return cmp.Or(q.negateIfDescending(phaseRank(a)-phaseRank(z)), q.compareTimes(a.NextRotation, z.NextRotation))
+			return cmp.Or(q.negateIfDescending(rotationSortRank(a)-rotationSortRank(z)), q.compareTimes(a.NextRotation, z.NextRotation))
 		}
 	case byUrgency:
 	}
@@ -244,10 +244,10 @@ func urgency(a, z statusRow) int {
 // stateRank returns the index of s in account.States. An unrecognized state sorts first.
 func stateRank(s account.State) int { return slices.Index(account.States(), s) }
 
-// phaseRank sorts rotations in progress first, then failed rotations, then all other rows.
-func phaseRank(r statusRow) int {
+// rotationSortRank sorts rotations in progress first, then failed rotations, then all other rows.
+func rotationSortRank(r statusRow) int {
 	switch {
-	case rotating(r):
+	case isRotationUnderWay(r):
 		return 0
 	case r.RotationError != "":
 		return 1

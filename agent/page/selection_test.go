@@ -158,8 +158,8 @@ func TestPagination(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			got := selectResultPage(tt.all, query{Sort: byName, Page: tt.page, Size: tt.size}, now)
-			if got.page != tt.here || got.pages != tt.pages || got.total != len(tt.all) {
-				t.Errorf("it is page %d of %d, of %d rows", got.page, got.pages, got.total)
+			if got.page != tt.here || got.pageCount != tt.pages || got.matchCount != len(tt.all) {
+				t.Errorf("it is page %d of %d, of %d rows", got.page, got.pageCount, got.matchCount)
 			}
 			if len(tt.all) > 0 && (got.rows[0].Name != tt.first || got.rows[len(got.rows)-1].Name != tt.last) {
 				t.Errorf("got %s", rowNames(got.rows))
@@ -185,7 +185,7 @@ func TestEachMatchIsOnExactlyOnePage(t *testing.T) {
 
 		seen := map[string]int{}
 		first := selectResultPage(all, q, now)
-		for page := range first.pages {
+		for page := range first.pageCount {
 			for _, r := range selectResultPage(all, q.withPage(page+1), now).rows {
 				seen[r.Name]++
 			}
@@ -201,8 +201,8 @@ func TestEachMatchIsOnExactlyOnePage(t *testing.T) {
 			}
 		}
 
-		if len(seen) != first.total {
-			t.Fatalf("%d were shown, and %d counted", len(seen), first.total)
+		if len(seen) != first.matchCount {
+			t.Fatalf("%d were shown, and %d counted", len(seen), first.matchCount)
 		}
 	})
 }

@@ -42,7 +42,7 @@ func signersOf(mounts []mountLine, now time.Time) (lines []signerLine, inTrouble
 				CertificateExpiryTone: toneQuiet,
 				IntegrationCount:      users[s.Name],
 				StaleDataText:         m.StaleDataText,
-				diagnosis:             diagnosisOf(s.Message, s.Action, s.Warnings),
+				diagnosis:             diagnosisOf(s.Message, s.RepairCommand, s.Warnings),
 				HasProblem:            estate.NeedsAttention(severity),
 				Disabled:              s.Disabled,
 			}

@@ -10,38 +10,38 @@ import (
 
 // migrationAdvice is the view of an integration's next migration step.
 type migrationAdvice struct {
-	instruction
-	ClientSecretAlternative *instruction // how to use a client secret instead of a signer; set only if the integration has neither
+	migrationInstruction
+	ClientSecretAlternative *migrationInstruction // how to use a client secret instead of a signer; set only if the integration has neither
 	Step                    estate.MigrationStep
 	Tone                    tone
 	Access                  string
 	StepLabel               string
-	Readers                 []reader // recent readers of the password, the latest first
-	OmittedReaderCount      int      // the number of readers that are not listed
+	Readers                 []passwordReader // recent readers of the password, the latest first
+	OmittedReaderCount      int              // the number of readers that are not listed
 	LastPasswordRead        moment
 }
 
-type reader struct {
+type passwordReader struct {
 	Name, Entity string
 	At           moment
 }
 
 // migrationAdviceOf returns the advice for r. The readers argument limits the number of readers listed.
 func migrationAdviceOf(r statusRow, now time.Time, readers int) migrationAdvice {
-	n := migrationAdvice{Step: stepOf(r, now), Access: accessText(r.Access), LastPasswordRead: momentOf(r.Usage.LastRead, now)}
+	n := migrationAdvice{Step: nextMigrationStep(r, now), Access: accessText(r.Access), LastPasswordRead: momentOf(r.Usage.LastRead, now)}
 	n.StepLabel = stepLabel(n.Step)
 	n.Tone = stepTone(n.Step)
-	n.instruction = instructionFor(r, n.Step)
+	n.migrationInstruction = instructionFor(r, n.Step)
 
 	recent := r.Usage.RecentReaders(now)
 	for _, each := range recent[:min(len(recent), readers)] {
-		n.Readers = append(n.Readers, reader{Name: each.Name, Entity: each.Entity, At: momentAt(each.LastReadAt, now)})
+		n.Readers = append(n.Readers, passwordReader{Name: each.Name, Entity: each.EntityID, At: momentAt(each.LastReadAt, now)})
 	}
 	n.OmittedReaderCount = len(recent) - len(n.Readers)
 
 	switch {
 	case n.Step == estate.StepSigner:
-		n.ClientSecretAlternative = new(secretInstruction(r))
+		n.ClientSecretAlternative = new(secretMigrationInstruction(r))
 	case n.aboutToken():
 		n.Warnings = wording.WarningsForAgent(r.Token.Warnings)
 	case n.Step == estate.StepDone && len(recent) > 0:

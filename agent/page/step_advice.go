@@ -13,66 +13,68 @@ import (
 // The commands in this file change only the integration that they stand beside. The page builds none that writes a signer or a
 // directory, because such a write affects the other integrations too.
 
-// An instruction says what to do at a step of the move to tokens.
-type instruction struct {
+// A migrationInstruction says what to do at a step of the move to tokens.
+type migrationInstruction struct {
 	diagnosis
-	Guide guide
+	Guide manualSection
 }
 
-// A guide is a section of the manual, which has no URL of its own.
-type guide struct{ Page, Section string }
+// A manualSection is a section of the manual, which has no URL of its own.
+type manualSection struct{ Page, Section string }
 
-func tokenGuide(section string) guide { return guide{"docs/move-off-passwords.md", section} }
+func tokenGuide(section string) manualSection {
+	return manualSection{"docs/move-off-passwords.md", section}
+}
 
-func instruct(message string, action command, g guide) instruction {
-	return instruction{diagnosis{Message: message, Action: action}, g}
+func instruct(message string, action command, g manualSection) migrationInstruction {
+	return migrationInstruction{diagnosis{Message: message, Action: action}, g}
 }
 
 // instructionFor returns what to do at a step.
-func instructionFor(r statusRow, step estate.MigrationStep) instruction {
-	tokenRepairs := guide{"docs/runbook/tokens.md", "A user gets no working token"}
+func instructionFor(r statusRow, step estate.MigrationStep) migrationInstruction {
+	tokenRepairs := manualSection{"docs/runbook/tokens.md", "A user gets no working token"}
 	retirement := tokenGuide("6. Retire the password")
 
 	switch step {
 	case stepRepair:
 		return instruct("The move to tokens can continue when the integration's problem is repaired.", command{},
-			guide{"docs/runbook/README.md", "Symptoms and alerts"})
+			manualSection{"docs/runbook/README.md", "Symptoms and alerts"})
 	case estate.StepEnable:
 		return instruct("The move to tokens can continue when the integration is enabled again.", command{},
-			guide{"docs/runbook/logins.md", "The user is inactive, or the integration is disabled"})
+			manualSection{"docs/runbook/logins.md", "The user is inactive, or the integration is disabled"})
 	case estate.StepSigner:
-		return signerInstruction(r)
+		return signerMigrationInstruction(r)
 	case estate.StepToken:
-		return instruct(r.Token.Message, command{Line: r.Token.Action}, tokenRepairs)
+		return instruct(r.Token.Message, command{Line: r.Token.RepairCommand}, tokenRepairs)
 	case estate.StepVerify:
-		return instruct(r.Token.Message, command{Line: cmp.Or(r.Token.Action, r.vault().Write("check/"+r.Name))}, tokenRepairs)
+		return instruct(r.Token.Message, command{Line: cmp.Or(r.Token.RepairCommand, r.commandBuilder().Write("check/"+r.Name))}, tokenRepairs)
 	case estate.StepReaders:
 		return instruct("The token works, but the password was read in the last 35 days. This step ends 35 days after the last read, "+
 			"or when you retire the password as the guide says. A proxy changes to tokens by itself. "+
 			"Give every other client the Vault policy application-token.hcl for this integration, and let it read the token with that policy:",
-			command{Line: r.vault().Read("token/" + r.Name)}, tokenGuide("5. Applications read token/"))
+			command{Line: r.commandBuilder().Read("token/" + r.Name)}, tokenGuide("5. Applications read token/"))
 	case estate.StepWait:
 		return instruct("The token works, and no read of the password is known, but a monthly job may still need it. "+
 			"After 35 days without a read, this step has the command that removes it.", command{}, retirement)
 	case estate.StepRemove:
 		return instruct(passwordRemovalAdvice(r), retireCommand(r), retirement)
 	case estate.StepDone:
-		return doneInstruction(r)
+		return noPasswordInstruction(r)
 	case estate.StepUnknown:
 	}
 
-	return instruct("The engine of this mount is too old to support tokens.", command{}, guide{"docs/upgrade.md", "Upgrade the engine"})
+	return instruct("The engine of this mount is too old to support tokens.", command{}, manualSection{"docs/upgrade.md", "Upgrade the engine"})
 }
 
-// signerInstruction returns the instruction for giving a signer to an integration that has none.
-func signerInstruction(r statusRow) instruction {
+// signerMigrationInstruction returns the instruction for giving a signer to an integration that has none.
+func signerMigrationInstruction(r statusRow) migrationInstruction {
 	const needs = "It needs a signer, or a client secret if a connector cannot read Vault. "
 	users := "its user"
 	if r.Standby != nil {
 		users = "both users of its pair"
 	}
 
-	signers := r.mount.SignersFor(r.Status)
+	signers := r.mount.EligibleSigners(r.Status)
 	usable := slices.IndexFunc(signers, func(s estate.Signer) bool { return !s.Disabled })
 	switch {
 	case len(signers) == 0:
@@ -80,14 +82,14 @@ func signerInstruction(r statusRow) instruction {
 			"or create one if the pod has none.", command{}, tokenGuide("Add a user later"))
 	case usable < 0:
 		return instruct(needs+"Every signer that allows "+users+" is disabled. An administrator can enable one.", command{},
-			guide{"docs/runbook/incidents.md", "Stop an integration or signer"})
+			manualSection{"docs/runbook/incidents.md", "Stop an integration or signer"})
 	}
 
 	signer := signers[usable]
 	text := needs + "The signer " + signer.Name + " can get tokens for " + users
 	if signer.State == account.SignerUnproven {
 		return instruct(text+", but the identity domain does not trust it yet. Import its certificate:",
-			command{Line: r.vault().Read("signers/" + signer.Name + "/certificate")}, tokenGuide("2. Let Oracle trust it"))
+			command{Line: r.commandBuilder().Read("signers/" + signer.Name + "/certificate")}, tokenGuide("2. Let Oracle trust it"))
 	}
 
 	text += ". A proxy then changes to tokens at once, which stops logins to Analytics and BI Publisher through it. If no application needs those, "
@@ -96,11 +98,11 @@ func signerInstruction(r statusRow) instruction {
 	if signer.Name == "null" {
 		return instruct(text+"assign it with vault write.", command{}, assignment)
 	}
-	return instruct(text+"assign the signer:", command{Line: r.vault().Patch("integrations/"+r.Name, "signer="+shell.Quote(signer.Name))}, assignment)
+	return instruct(text+"assign the signer:", command{Line: r.commandBuilder().Patch("integrations/"+r.Name, "signer="+shell.Quote(signer.Name))}, assignment)
 }
 
-// secretInstruction returns how an integration moves from its password to a client secret.
-func secretInstruction(r statusRow) instruction {
+// secretMigrationInstruction returns how an integration moves from its password to a client secret.
+func secretMigrationInstruction(r statusRow) migrationInstruction {
 	fields := []string{"password=null", "replace_user=true"}
 	if r.Standby != nil {
 		fields = append(fields, "standby_username=null")
@@ -114,14 +116,14 @@ func secretInstruction(r statusRow) instruction {
 		"If you stored them as another integration, remove this one when nothing uses its user. "+
 		"Otherwise replace the password, which its readers then lose. Set the guide's variables, and run this dry run, which names the readers. "+
 		"When none needs the password, repeat it without dry_run:",
-		command{Line: r.vault().Patch("integrations/"+r.Name, fields...), NoHighlight: true},
-		guide{"docs/client-secret.md", "Move between a password, a secret and a signer"})
+		command{Line: r.commandBuilder().Patch("integrations/"+r.Name, fields...), NoHighlight: true},
+		manualSection{"docs/client-secret.md", "Move between a password, a secret and a signer"})
 }
 
 // passwordRemovalAdvice returns the advice for a password that is no longer read.
 func passwordRemovalAdvice(r statusRow) string {
 	needer := "a quarterly or yearly job needs it"
-	if r.NeedsPassword() { // applications read no tokens either, so they may use a copy of the password
+	if r.AppsMayNeedPassword() { // applications read no tokens either, so they may use a copy of the password
 		needer = "an application keeps a copy, or a quarterly or yearly job needs it"
 	}
 
@@ -137,13 +139,13 @@ func passwordRemovalAdvice(r statusRow) string {
 
 func retireCommand(r statusRow) command {
 	if r.Directory == "" {
-		return command{Line: r.vault().Write("retire/" + r.Name)}
+		return command{Line: r.commandBuilder().Write("retire/" + r.Name)}
 	}
-	return command{Line: r.vault().Write("retire/"+r.Name, "invalidate=true")}
+	return command{Line: r.commandBuilder().Write("retire/"+r.Name, "invalidate=true")}
 }
 
-// doneInstruction returns what is left to do in Oracle for an integration without a password.
-func doneInstruction(r statusRow) instruction {
+// noPasswordInstruction returns what is left to do in Oracle for an integration without a password.
+func noPasswordInstruction(r statusRow) migrationInstruction {
 	const (
 		done   = "The token works, and Vault stores no password. "
 		copies = "Vault cannot see an application that still sends a copy. "
@@ -153,9 +155,9 @@ func doneInstruction(r statusRow) instruction {
 	switch {
 	case r.HasClientSecret() && len(r.FormerUsernames) > 0 && !r.PasswordInvalidated:
 		return instruct(done+"An earlier password or secret of "+strings.Join(r.FormerUsernames, " or ")+" may still work in Oracle. "+copies+
-			"When every connector has the new secret, end the old login in Oracle.", command{}, guide{"docs/runbook/repairs.md", "Former users"})
+			"When every connector has the new secret, end the old login in Oracle.", command{}, manualSection{"docs/runbook/repairs.md", "Former users"})
 	case r.HasClientSecret():
-		return instruct(done+"The integration has a client secret.", command{}, guide{"docs/client-secret.md", "Store a new secret"})
+		return instruct(done+"The integration has a client secret.", command{}, manualSection{"docs/client-secret.md", "Store a new secret"})
 	case r.PasswordInvalidated:
 		return instruct(done+"The old password no longer works in Oracle.", command{}, retirement)
 	case r.Directory != "":

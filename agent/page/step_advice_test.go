@@ -75,20 +75,20 @@ func TestDoneStandsBesideRecentReaders(t *testing.T) {
 }
 
 func TestEveryStepNamesASectionOfTheManual(t *testing.T) {
-	token := &estate.Token{}
+	token := &estate.TokenAccessStatus{}
 	signer := estate.Signer{AllowedUsernames: []string{"*"}, AllowedServerHosts: []string{"*"}}
 	unproven := signer
 	unproven.State = "unproven"
 	disabled := signer
 	disabled.Disabled = true
 
-	var all []instruction
+	var all []migrationInstruction
 	for _, status := range []estate.Status{{}, {ClientID: "c"}, {ClientID: "c", FormerUsernames: []string{"u"}}} {
 		status.Token = token
 		status.ServerURL = "https://pod.example"
 		for _, signers := range [][]estate.Signer{nil, {signer}, {unproven}, {disabled}} {
 			r := statusRow{&status, &estate.Mount{Path: "m", Signers: signers}}
-			all = append(all, secretInstruction(r))
+			all = append(all, secretMigrationInstruction(r))
 			for _, step := range steps() {
 				all = append(all, instructionFor(r, step))
 			}

@@ -65,12 +65,12 @@ func severityTalliesOf(all []statusRow, q query) []severityTally {
 	return tallies
 }
 
-// keywordTally is an informational count of integrations, such as "3 with changed roles", with a link to their list.
-type keywordTally struct{ Count, Text, Link string }
+// integrationCountLink is an informational count of integrations, such as "3 with changed roles", with a link to their list.
+type integrationCountLink struct{ CountText, Text, Link string }
 
-// keywordTalliesOf counts the integrations whose scheduled rotation is off, and the integrations whose roles changed.
-func keywordTalliesOf(all []statusRow, q query) []keywordTally {
-	var tallies []keywordTally
+// integrationCountLinksOf counts the integrations whose scheduled rotation is off, and the integrations whose roles changed.
+func integrationCountLinksOf(all []statusRow, q query) []integrationCountLink {
+	var tallies []integrationCountLink
 	for _, kind := range []struct{ keyword, text string }{{keywordRotationOff, "not rotating yet"}, {keywordRoles, "with changed roles"}} {
 		n := 0
 		for _, r := range all {
@@ -79,7 +79,7 @@ func keywordTalliesOf(all []statusRow, q query) []keywordTally {
 			}
 		}
 		if n > 0 {
-			tallies = append(tallies, keywordTally{formatInt(n), kind.text,
+			tallies = append(tallies, integrationCountLink{formatInt(n), kind.text,
 				query{SearchText: kind.keyword, Size: q.Size, Refresh: q.Refresh}.topOfPageLink()})
 		}
 	}

@@ -10,13 +10,13 @@ import (
 
 // moment holds a time in all the formats that templates use.
 type moment struct {
-	Known    bool
-	Machine  string // RFC 3339, for <time datetime>
-	Text     string // the date and time in UTC, in a human-readable format
-	Short    string // an abbreviated form, shown next to Relative
-	Relative string
-	Span     string // the distance from now, without its direction
-	Past     bool
+	Known               bool
+	Machine             string // RFC 3339, for <time datetime>
+	Text                string // the date and time in UTC, in a human-readable format
+	Short               string // an abbreviated form, shown next to Relative
+	Relative            string
+	DurationFromNowText string // the distance from now, without its direction
+	Past                bool
 }
 
 // momentOf formats a time for the templates. It returns the zero moment if the time is nil or zero.
@@ -27,20 +27,20 @@ func momentOf(at *time.Time, now time.Time) moment {
 
 	utc := at.UTC()
 	return moment{
-		Known:    true,
-		Machine:  utc.Format(time.RFC3339),
-		Text:     utc.Format(clock.Layout),
-		Short:    short(utc, now.UTC()),
-		Relative: relative(utc, now),
-		Span:     span(utc.Sub(now).Abs()),
-		Past:     !utc.After(now),
+		Known:               true,
+		Machine:             utc.Format(time.RFC3339),
+		Text:                utc.Format(clock.Layout),
+		Short:               shortTimeText(utc, now.UTC()),
+		Relative:            relative(utc, now),
+		DurationFromNowText: durationText(utc.Sub(now).Abs()),
+		Past:                !utc.After(now),
 	}
 }
 
 func momentAt(at, now time.Time) moment { return momentOf(&at, now) }
 
-// short formats a time briefly. It shows the time of day only within a week of now, and the year only for distant dates.
-func short(at, now time.Time) string {
+// shortTimeText formats a time briefly. It shows the time of day only within a week of now, and the year only for distant dates.
+func shortTimeText(at, now time.Time) string {
 	switch {
 	case at.Format(time.DateOnly) == now.Format(time.DateOnly):
 		return at.Format("15:04") + " today"
@@ -55,7 +55,7 @@ func short(at, now time.Time) string {
 // relative describes how far a time is from now, such as "in 3 days" or "5 minutes ago".
 func relative(at, now time.Time) string {
 	away := at.Sub(now)
-	words := span(away.Abs())
+	words := durationText(away.Abs())
 	switch {
 	case away.Abs() < time.Minute && away <= 0:
 		return "just now"
@@ -68,8 +68,8 @@ func relative(at, now time.Time) string {
 	return "in " + words
 }
 
-// span formats d in a single unit, rounded down. It avoids a unit that is too coarse: 36 hours is not shown as "1 day".
-func span(d time.Duration) string {
+// durationText formats d in a single unit, rounded down. It avoids a unit that is too coarse: 36 hours is not shown as "1 day".
+func durationText(d time.Duration) string {
 	units := []struct {
 		length    time.Duration
 		one, many string
@@ -107,7 +107,7 @@ func expiryOf(r statusRow, now time.Time) expiry {
 	if r.Access == account.AccessToken {
 		return expiry{Label: "no password", Tone: toneQuiet}
 	}
-	if fault := r.FaultBeforeExpiry(now); fault != estate.NoPasswordFault {
+	if fault := r.PrematurePasswordFault(now); fault != estate.NoPasswordFault {
 		return expiry{Label: passwordFaultText(fault), Tone: toneOf(r.State, severityOf(r))}
 	}
 	if r.Expiry == nil || r.Expiry.IsZero() {
@@ -122,12 +122,12 @@ func expiryOf(r statusRow, now time.Time) expiry {
 		e.Tone = toneWarning
 	case e.Days < 0:
 		e.Tone = toneCritical
-	case r.MaxAgeUnenforced():
+	case r.ExpiresByPolicyOnly():
 		e.Label = "none; maximum age " + e.Label
 	case e.Days > 1 && e.Days < 2*365:
 		e.Label = "in " + count(e.Days, "day", "days")
 	}
-	e.Label += account.OrEarlier(r.ExpiryAssumed(now))
+	e.Label += account.OrEarlier(r.ExpiryFromAssumedAge(now))
 
 	if e.Days >= 0 && e.Days <= soonDays {
 		e.Tone = toneWarning

@@ -13,17 +13,17 @@ import (
 
 // migration is the view of the migration from passwords to tokens.
 type migration struct {
-	Deadline           deadline // the zero value if no deadline is set
-	Figures            []figure
+	Deadline           passwordLoginsEndNotice // the zero value if no deadline is set
+	Figures            []countOfTotal
 	ProgressSegments   []progressSegment
-	Steps              []stepLine
+	Steps              []migrationStepLine
 	Readers            []readerLine
 	Folded             []readerLine // further readers, collapsed at first
 	OmittedReaderCount int          // the number of readers that are not listed
 }
 
-// figure is a statistic such as "3 of 10 passwords are still needed".
-type figure struct {
+// countOfTotal is a statistic such as "3 of 10 passwords are still needed".
+type countOfTotal struct {
 	Count, Total string
 	Label        string
 	Tone         tone
@@ -35,8 +35,8 @@ type progressSegment struct {
 	X, Width float64
 }
 
-// stepLine counts the integrations at one migration step.
-type stepLine struct {
+// migrationStepLine counts the integrations at one migration step.
+type migrationStepLine struct {
 	Tone         tone
 	Count, Label string
 	Text         string
@@ -54,9 +54,9 @@ type readerLine struct {
 // readerID identifies a Vault client that reads passwords. It includes the entity ID, because display names need not be unique.
 type readerID struct {
 	name, entity string
-	// step is the value of the step filter that lists the integrations whose passwords the client has read: stepUnfinished, or
+	// migrationStepFilter is the value of the step filter that lists the integrations whose passwords the client has read: stepUnfinished, or
 	// estate.StepDone if those passwords have been removed.
-	step string
+	migrationStepFilter string
 }
 
 const (
@@ -66,7 +66,7 @@ const (
 )
 
 // migrationOf summarizes the migration to tokens. It returns nil if no engine supports tokens.
-func migrationOf(next deadline, all []statusRow, q query, now time.Time) *migration {
+func migrationOf(next passwordLoginsEndNotice, all []statusRow, q query, now time.Time) *migration {
 	counts := map[estate.MigrationStep]int{}
 	readers := map[readerID]int{}
 	total := 0
@@ -79,7 +79,7 @@ func migrationOf(next deadline, all []statusRow, q query, now time.Time) *migrat
 		}
 
 		total++
-		step := stepOf(r, now)
+		step := nextMigrationStep(r, now)
 		counts[step]++
 		// An integration reaches stepRepair only after its token has worked, so the token still counts as working if the problem
 		// affects only the password.
@@ -93,14 +93,14 @@ func migrationOf(next deadline, all []statusRow, q query, now time.Time) *migrat
 			filter = string(step)
 		}
 		for _, each := range r.Usage.RecentReaders(now) {
-			readers[readerID{each.Name, each.Entity, filter}]++
+			readers[readerID{each.Name, each.EntityID, filter}]++
 		}
 		if r.Access == account.AccessToken {
 			continue
 		}
 
 		passwords++
-		if r.NeedsPassword() {
+		if r.AppsMayNeedPassword() {
 			needed++
 		}
 	}
@@ -112,7 +112,7 @@ func migrationOf(next deadline, all []statusRow, q query, now time.Time) *migrat
 	done := counts[estate.StepDone]
 	m := migration{
 		Deadline: next,
-		Figures: []figure{
+		Figures: []countOfTotal{
 			{Count: formatInt(withToken), Total: formatInt(total), Label: "integrations have a working token"},
 			{Count: formatInt(needed), Total: formatInt(passwords), Label: "passwords are still needed"},
 			{Count: formatInt(total - passwords), Total: formatInt(total), Label: "integrations have no password any more"},
@@ -148,7 +148,7 @@ func progressSegmentsOf(all, done, both int) []progressSegment {
 }
 
 // stepLines returns a line for each step of the move to tokens that has integrations.
-func stepLines(counts map[estate.MigrationStep]int, q query) []stepLine {
+func stepLines(counts map[estate.MigrationStep]int, q query) []migrationStepLine {
 	words := map[estate.MigrationStep]string{
 		stepRepair:         "These integrations have a problem that must be repaired before the move continues.",
 		estate.StepEnable:  "These integrations are disabled in Vault.",
@@ -161,15 +161,15 @@ func stepLines(counts map[estate.MigrationStep]int, q query) []stepLine {
 		estate.StepDone:    "The token works, and Vault stores no password.",
 	}
 
-	var lines []stepLine
+	var lines []migrationStepLine
 	for _, step := range steps() {
 		if n := counts[step]; n > 0 && step != estate.StepUnknown {
-			lines = append(lines, stepLine{
+			lines = append(lines, migrationStepLine{
 				Tone:  stepTone(step),
 				Count: formatInt(n),
 				Label: stepLabel(step),
 				Text:  words[step],
-				Link:  query{Step: string(step), Size: q.Size, Refresh: q.Refresh}.listLink(),
+				Link:  query{MigrationStep: string(step), Size: q.Size, Refresh: q.Refresh}.listLink(),
 			})
 		}
 	}
@@ -180,7 +180,7 @@ func stepLines(counts map[estate.MigrationStep]int, q query) []stepLine {
 // readerLines returns a line for each of up to maxReaders Vault clients. Clients that read the most passwords come first.
 func readerLines(counts map[readerID]int, q query) []readerLine {
 	ids := slices.SortedFunc(maps.Keys(counts), func(a, z readerID) int {
-		return cmp.Or(counts[z]-counts[a], cmp.Compare(a.name, z.name), cmp.Compare(a.entity, z.entity), cmp.Compare(a.step, z.step))
+		return cmp.Or(counts[z]-counts[a], cmp.Compare(a.name, z.name), cmp.Compare(a.entity, z.entity), cmp.Compare(a.migrationStepFilter, z.migrationStepFilter))
 	})
 	entities := map[string]string{}
 	ambiguous := map[string]bool{}
@@ -197,13 +197,13 @@ func readerLines(counts map[readerID]int, q query) []readerLine {
 			Name:              cmp.Or(id.name, "unnamed"),
 			PasswordCountText: count(counts[id], "password", "passwords"),
 			Link: query{
-				Step:       id.step,
-				SearchText: strings.TrimSpace(id.name + " " + id.entity),
-				Size:       q.Size,
-				Refresh:    q.Refresh,
+				MigrationStep: id.migrationStepFilter,
+				SearchText:    strings.TrimSpace(id.name + " " + id.entity),
+				Size:          q.Size,
+				Refresh:       q.Refresh,
 			}.listLink(),
 		}
-		if id.step != stepUnfinished {
+		if id.migrationStepFilter != stepUnfinished {
 			l.PasswordCountText = count(counts[id], "removed password", "removed passwords")
 		}
 		if ambiguous[id.name] {

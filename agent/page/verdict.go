@@ -34,7 +34,7 @@ func verdictText(r statusRow) string {
 		if r.Severity == account.SeverityCritical {
 			return "The password is past its expiry date, but still works."
 		}
-		if r.MaxAgeUnenforced() {
+		if r.ExpiresByPolicyOnly() {
 			return "The password reaches its maximum age soon, but Oracle does not expire it."
 		}
 		return "The password expires soon."

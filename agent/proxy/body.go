@@ -20,14 +20,14 @@ type body struct {
 	soap          *message.SOAP  // nil if the body is not SOAP
 	coding        message.Coding // set only for a SOAP message
 
-	pages    []byte      // the memory from allocate that backs head; nil unless the buffer is large
-	reserved reservation // the memory reserved for head
-	replay   *replay     // takes over head when the request is first sent; nil for a small body
-	damaged  atomic.Bool
+	mappedBuffer        []byte            // the memory from allocate that backs head; nil unless the buffer is large
+	reserved            memoryReservation // the memory reserved for head
+	replay              *replay           // takes over head when the request is first sent; nil for a small body
+	decompressionFailed atomic.Bool
 }
 
-// read buffers the beginning of the body. If the body is SOAP, read also finds the user names and passwords in it.
-func (b *body) read(ctx context.Context, t *ticket, service message.Service, header http.Header) error {
+// bufferAndFindLogins buffers the beginning of the body. If the body is SOAP, read also finds the user names and passwords in it.
+func (b *body) bufferAndFindLogins(ctx context.Context, t *queueTicket, service message.NormalizedPath, header http.Header) error {
 	b.fullyBuffered = b.upload.length == 0
 	if b.fullyBuffered {
 		return nil
@@ -54,17 +54,17 @@ func (b *body) read(ctx context.Context, t *ticket, service message.Service, hea
 }
 
 // inspectInTurn calls inspect once no other body of the class is being inspected.
-func (b *body) inspectInTurn(ctx context.Context, t *ticket, class bufferClass, service message.Service, header http.Header) error {
+func (b *body) inspectInTurn(ctx context.Context, t *queueTicket, class bufferClass, service message.NormalizedPath, header http.Header) error {
 	if err := t.acquire(ctx, class.inspecting, 1); err != nil {
 		return err
 	}
 	defer class.inspecting.Release(1)
-	return b.inspect(service, header, class.limit)
+	return b.parseSOAPLogins(service, header, class.maxBytesPerBuffer)
 }
 
 // fill reads until head has the whole body, or more than class.limit bytes.
-func (b *body) fill(ctx context.Context, t *ticket, class bufferClass) error {
-	for !b.fullyBuffered && len(b.head) <= class.limit && ctx.Err() == nil {
+func (b *body) fill(ctx context.Context, t *queueTicket, class bufferClass) error {
+	for !b.fullyBuffered && len(b.head) <= class.maxBytesPerBuffer && ctx.Err() == nil {
 		if len(b.head) == cap(b.head) {
 			if err := b.grow(ctx, t, class); err != nil {
 				return err
@@ -83,10 +83,10 @@ func (b *body) fill(ctx context.Context, t *ticket, class bufferClass) error {
 }
 
 // grow enlarges the capacity of head. Each size includes one extra byte, which shows whether the body exceeds that size.
-func (b *body) grow(ctx context.Context, t *ticket, class bufferClass) error {
-	finalSize := class.limit + 1
+func (b *body) grow(ctx context.Context, t *queueTicket, class bufferClass) error {
+	finalSize := class.maxBytesPerBuffer + 1
 	if b.upload.length >= 0 {
-		finalSize = int(min(b.upload.length, int64(class.limit))) + 1
+		finalSize = int(min(b.upload.length, int64(class.maxBytesPerBuffer))) + 1
 	}
 
 	// The buffer doubles, but grows by at most normalBuffer at a time. A buffer for up to smallBody bytes needs no memory reservation.
@@ -100,11 +100,11 @@ func (b *body) grow(ctx context.Context, t *ticket, class bufferClass) error {
 
 	// A large buffer is allocated once at its final size, and grows by reslicing. A normal buffer grows by copying.
 	switch {
-	case b.pages != nil:
-		b.head = b.pages[:len(b.head):size]
-	case class.limit > normalBuffer:
-		b.pages, b.reserved.freePages = allocate(finalSize)
-		b.head = append(b.pages[:0:size], b.head...)
+	case b.mappedBuffer != nil:
+		b.head = b.mappedBuffer[:len(b.head):size]
+	case class.maxBytesPerBuffer > normalBuffer:
+		b.mappedBuffer, b.reserved.freePages = allocateOffHeap(finalSize)
+		b.head = append(b.mappedBuffer[:0:size], b.head...)
 	case b.upload.length >= 0: // if the final size is already reserved, allocate all of it to avoid further copies
 		b.head = append(make([]byte, 0, max(size, b.reserved.size)), b.head...)
 	default:
@@ -117,7 +117,7 @@ func (b *body) grow(ctx context.Context, t *ticket, class bufferClass) error {
 // releaseBuffers frees the body's memory as soon as the transport no longer needs it. The request cannot be repeated afterwards.
 func (b *body) releaseBuffers() {
 	b.head = nil
-	b.pages = nil
+	b.mappedBuffer = nil
 	b.reserved.free()
 	if b.replay != nil {
 		b.replay.freeAfterLastAttempt()
@@ -132,8 +132,8 @@ func (b *body) close() {
 	b.releaseBuffers()
 }
 
-// inspect decompresses up to limit bytes of the buffered body. If the body is SOAP, inspect stores its logins in b.soap.
-func (b *body) inspect(service message.Service, header http.Header, limit int) error {
+// parseSOAPLogins decompresses up to limit bytes of the buffered body. If the body is SOAP, inspect stores its logins in b.soap.
+func (b *body) parseSOAPLogins(service message.NormalizedPath, header http.Header, limit int) error {
 	coding, known := message.CodingOf(header)
 	if !known {
 		return errUnknownCoding
@@ -143,9 +143,9 @@ func (b *body) inspect(service message.Service, header http.Header, limit int) e
 	textIsWhole := b.fullyBuffered
 	var err error
 	if coding != "" {
-		buffer, free := allocate(limit + 1)
+		buffer, free := allocateOffHeap(limit + 1)
 		defer free()
-		text, err = decodeInto(buffer, coding, b.head)
+		text, err = decompressInto(buffer, coding, b.head)
 		textIsWhole = b.fullyBuffered && len(text) <= limit
 
 		// If only the decompressed text is too long, the rest can still be checked for damage.
@@ -169,8 +169,8 @@ func (b *body) inspect(service message.Service, header http.Header, limit int) e
 	return err
 }
 
-// decodeInto fills text with the decompressed content of raw, and returns the part that it filled.
-func decodeInto(text []byte, coding message.Coding, raw []byte) ([]byte, error) {
+// decompressInto fills text with the decompressed content of raw, and returns the part that it filled.
+func decompressInto(text []byte, coding message.Coding, raw []byte) ([]byte, error) {
 	r, err := coding.Decode(bytes.NewReader(raw))
 	if err != nil {
 		return nil, err
@@ -258,7 +258,7 @@ func (b *body) flagDecompressErrors(r io.Reader) io.Reader {
 	return readerFunc(func(p []byte) (int, error) {
 		n, err := r.Read(p)
 		if err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, net.ErrClosed) {
-			b.damaged.Store(true)
+			b.decompressionFailed.Store(true)
 		}
 		return n, err
 	})
@@ -266,7 +266,7 @@ func (b *body) flagDecompressErrors(r io.Reader) io.Reader {
 
 // failure returns an error if the upload ended early or could not be decompressed.
 func (b *body) failure() error {
-	if err := b.upload.failure(); err != nil || !b.damaged.Load() {
+	if err := b.upload.failure(); err != nil || !b.decompressionFailed.Load() {
 		return err
 	}
 	return errDamaged

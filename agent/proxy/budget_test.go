@@ -207,8 +207,8 @@ func TestBusinessFaultsStopNothing(t *testing.T) {
 			}
 
 			f.wantNoRefusal()
-			if f.proxy.HeldPaths() != 0 {
-				t.Errorf("%d paths are held", f.proxy.HeldPaths())
+			if f.proxy.BlockedURLPathCount() != 0 {
+				t.Errorf("%d paths are held", f.proxy.BlockedURLPathCount())
 			}
 		})
 	}
@@ -245,8 +245,8 @@ func TestServiceThatRefusesTokensIsHeldAlone(t *testing.T) {
 		synctest.Wait()
 		f.want(502, post(erp, envelope("", "")))
 		f.want(200, get(rest))
-		if f.tests != 1 || f.proxy.HeldPaths() != 1 {
-			t.Errorf("%d tests, %d held paths", f.tests, f.proxy.HeldPaths())
+		if f.tests != 1 || f.proxy.BlockedURLPathCount() != 1 {
+			t.Errorf("%d tests, %d held paths", f.tests, f.proxy.BlockedURLPathCount())
 		}
 	})
 }

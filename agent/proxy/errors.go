@@ -51,7 +51,7 @@ var (
 	errDescriptionTooLarge = fmt.Errorf("the service description or feed is larger than %d MiB: use a local copy, or ask for smaller pages", largeBuffer>>20)
 )
 
-func (p *Proxy) errDenied() error {
+func (p *Proxy) proxyLoginRequiredError() error {
 	return &statusError{http.StatusUnauthorized, Denied, "it requires the user name and password that connector/" + p.options.Config.Integration +
 		" shows in Vault: send them as Basic authentication, or as plain text in the SOAP message"}
 }
@@ -109,7 +109,7 @@ func (x *exchange) fail(w http.ResponseWriter, err error) {
 	sentence := fmt.Sprintf("The proxy of %s could not forward this request: %v.", p.options.Config.Integration, answer)
 	contentType := "text/plain; charset=utf-8"
 	text := sentence + "\n"
-	if x.body.soap != nil || x.service.DeclaresSOAP(r.Header) {
+	if x.body.soap != nil || x.normalizedPath.DeclaresSOAP(r.Header) {
 		contentType, text = message.Fault(r.Header.Get("Content-Type"), sentence, answer.status < http.StatusInternalServerError)
 	}
 
@@ -123,7 +123,7 @@ func (x *exchange) fail(w http.ResponseWriter, err error) {
 	w.WriteHeader(answer.status)
 
 	// Some programs read the answer only after they have sent everything.
-	awaitUpload := x.body.upload.discard(nil)
+	awaitUpload := x.body.upload.drainInBackground(nil)
 	defer awaitUpload()
 	fmt.Fprint(w, text)
 }

@@ -92,7 +92,7 @@ func run(t *testing.T, c config.Proxy, test func(*testing.T, *fixture)) {
 		var err error
 		f.proxy, err = proxy.New(proxy.Options{
 			Config: c, Vault: f, Transport: transport, RestrictHostHeader: true, Log: hclog.New(&hclog.LoggerOptions{Output: &f.log, Mutex: &f.mu}),
-			Count: func(r proxy.Result) { f.set(func() { f.results = append(f.results, r) }) },
+			OnResult: func(r proxy.Result) { f.set(func() { f.results = append(f.results, r) }) },
 		})
 		if err != nil {
 			t.Fatal(err)

@@ -19,29 +19,29 @@ var (
 		"a compressed form of this size cannot be inspected for a login: send it without Content-Encoding")
 )
 
-// checkLoginPage returns an error if the request has a login in its query or cookies, or posts to a login page. The proxy does not
+// checkNoWebLogin returns an error if the request has a login in its query or cookies, or posts to a login page. The proxy does not
 // substitute the integration's password in such a request, because a web page may echo the password, and its HTTP status does not show
 // whether the login failed.
-func (x *exchange) checkLoginPage() error {
+func (x *exchange) checkNoWebLogin() error {
 	r := x.request
 	switch {
-	case x.service.HasLoginParameter(r.URL.RawQuery), slices.ContainsFunc(r.Header["Cookie"], x.service.HasLoginParameter):
+	case x.normalizedPath.HasLoginParameter(r.URL.RawQuery), slices.ContainsFunc(r.Header["Cookie"], x.normalizedPath.HasLoginParameter):
 		return errLoginParameter
-	case r.ContentLength != 0 && x.service.IsLoginPage():
+	case r.ContentLength != 0 && x.normalizedPath.IsLoginPage():
 		return errLoginPage
 	}
 	return nil
 }
 
-// checkForm returns an error if the buffered part of a form has a login. It makes the upload search the rest while that is forwarded.
-func (b *body) checkForm(service message.Service, header http.Header) error {
+// checkFormHasNoLogin returns an error if the buffered part of a form has a login. It makes the upload search the rest while that is forwarded.
+func (b *body) checkFormHasNoLogin(service message.NormalizedPath, header http.Header) error {
 	form := message.NewFormScanner(service, header)
 	if form == nil || b.soap != nil || len(b.head) == 0 {
 		return nil
 	}
 
 	search := func(piece []byte) error {
-		if form.HasLogin(piece) {
+		if form.ScanForLogin(piece) {
 			return errLoginParameter
 		}
 		return nil

@@ -23,7 +23,7 @@ func newReverseProxy(log hclog.Logger) httputil.ReverseProxy {
 	return httputil.ReverseProxy{
 		// Use Rewrite, because Director would add X-Forwarded-For. ReverseProxy itself removes hop-by-hop headers in both directions, adds
 		// no User-Agent, follows no redirects, and aborts the program's connection if the response breaks off.
-		Rewrite: rewrite,
+		Rewrite: restoreURLAndStripLogin,
 		// Without an interval, a response of known length would be flushed only when the buffer is full.
 		FlushInterval: 50 * time.Millisecond,
 		BufferPool:    &bufferPool{},
@@ -38,7 +38,7 @@ func (x *exchange) forward(ctx context.Context, w http.ResponseWriter) (err erro
 	reverse.Transport = roundTripFunc(func(r *http.Request) (*http.Response, error) {
 		// Use ctx instead of r's context, which carries ReverseProxy's hook for relaying 1xx responses. The proxy sends its own 100
 		// Continue, and some programs fail on a second 100 Continue from the pod.
-		return x.roundTrip(r.WithContext(context.WithValue(evidence.WithSender(ctx, x.evidenceSender()), exchangeKey{}, x)))
+		return x.roundTrip(r.WithContext(context.WithValue(evidence.WithSender(ctx, x.loginEvidenceFacts()), exchangeKey{}, x)))
 	})
 	reverse.ErrorHandler = func(_ http.ResponseWriter, _ *http.Request, cause error) { err = cause }
 
@@ -91,7 +91,7 @@ func (x *exchange) prepareFinalResponse(response *http.Response) error {
 	}
 
 	x.body.releaseBuffers()
-	x.ticket.leave()
+	x.queueTicket.leaveQueue()
 
 	x.trackSession(response)
 	x.warnOfSecureCookie(response)
@@ -102,12 +102,12 @@ func (x *exchange) prepareFinalResponse(response *http.Response) error {
 // to the pod. The handler must call wait before it returns.
 func (x *exchange) prepareEarlyResponse(response *http.Response) (wait func()) {
 	if x.body.replay == nil {
-		return x.body.upload.discard(nil)
+		return x.body.upload.drainInBackground(nil)
 	}
 
 	sending := x.body.replay.latest
 	if response.StatusCode < http.StatusMultipleChoices {
-		return x.body.upload.discard(sending.done)
+		return x.body.upload.drainInBackground(sending.done)
 	}
 
 	// At a status of 300 or more, a program may stop its upload and wait for the end of the response. Give the response a Content-Length to
@@ -119,12 +119,12 @@ func (x *exchange) prepareEarlyResponse(response *http.Response) (wait func()) {
 		response.Header.Set("Content-Length", strconv.Itoa(len(text)))
 	}
 
-	sending.paused.Store(true) // stop sending the body after an error status (RFC 9112, section 9.5)
-	return x.body.upload.discard(nil)
+	sending.readsBlocked.Store(true) // stop sending the body after an error status (RFC 9112, section 9.5)
+	return x.body.upload.drainInBackground(nil)
 }
 
-// rewrite undoes ReverseProxy's default changes to the request and removes the program's login.
-func rewrite(r *httputil.ProxyRequest) {
+// restoreURLAndStripLogin undoes ReverseProxy's default changes to the request and removes the program's login.
+func restoreURLAndStripLogin(r *httputil.ProxyRequest) {
 	// Restore the original query and path: ReverseProxy drops parameters with a semicolon or a bad escape, and url.URL re-encodes some
 	// paths. URL.Opaque is sent unchanged, unless it starts with two slashes.
 	r.Out.URL.RawQuery = r.In.URL.RawQuery
@@ -154,7 +154,7 @@ func rewrite(r *httputil.ProxyRequest) {
 
 	maps.DeleteFunc(r.Out.Header, func(name string, _ []string) bool { return message.IsLoginHeader(name) })
 
-	// Package client sets the host later, and upstream.RoundTrip sets the body.
+	// Package client sets the host later, and bodyAddingTransport.RoundTrip sets the body.
 	r.Out.Host = ""
 	r.Out.Body = nil
 }
@@ -165,7 +165,7 @@ func (x *exchange) roundTrip(r *http.Request) (*http.Response, error) {
 	// Package client adds the credential and the pod's address. A request without the credential bypasses it, and gets the address here.
 	var transport http.RoundTripper = x.proxy.client
 	if x.omitsCredential {
-		transport = upstream{x.proxy.options.Transport}
+		transport = bodyAddingTransport{x.proxy.options.Transport}
 		r.URL.Scheme, r.URL.Host, _ = strings.Cut(x.noCredentialServerURL, "://")
 	}
 
@@ -190,7 +190,7 @@ func (x *exchange) reasonToWithhold(r *http.Request, response *http.Response) er
 	case response.StatusCode != http.StatusUnauthorized:
 		return nil
 	case x.omitsCredential: // no credential was sent, so the program has to log in
-		return x.proxy.errDenied()
+		return x.proxy.proxyLoginRequiredError()
 	}
 
 	if until, held := x.proxy.client.HeldPaths()[r.URL.Path]; held {

@@ -47,8 +47,8 @@ type caller struct {
 	user, passwordHash string // a user of the web config file and its password hash; both empty for the connector's login
 }
 
-// authenticate checks the program's login to the proxy, in the Authorization header or in the SOAP message, or else its session.
-func (x *exchange) authenticate(ctx context.Context) error {
+// authenticateCaller checks the program's login to the proxy, in the Authorization header or in the SOAP message, or else its session.
+func (x *exchange) authenticateCaller(ctx context.Context) error {
 	p := x.proxy
 	if p.loginCache == nil { // the proxy requires no login
 		return x.checkValidateLoginUsers(ctx)
@@ -60,30 +60,30 @@ func (x *exchange) authenticate(ctx context.Context) error {
 		credential, err := p.client.Credential(ctx)
 		x.omitsCredential = true
 		x.noCredentialServerURL = credential.ServerURL
-		return cmp.Or(err, x.stripConnectorPassword(p.loginCache.recent(ctx)))
+		return cmp.Or(err, x.stripConnectorPassword(p.loginCache.getOrRefresh(ctx)))
 	}
 
 	arrived := clock.Monotonic()
 	var cached *connectorLogin
 	if len(logins) > 0 {
-		cached = p.loginCache.recent(ctx)
+		cached = p.loginCache.getOrRefresh(ctx)
 		if who, ok := p.identify(ctx, cached, logins); ok {
 			return x.finishAuthentication(ctx, cached, who)
 		}
 	}
 
 	// Without a valid login, the request may still belong to a session.
-	if resumed, err := x.resumeSession(ctx); resumed || err != nil {
+	if resumed, err := x.admitIfInSession(ctx); resumed || err != nil {
 		return err
 	}
 	if len(logins) == 0 {
-		return p.errDenied()
+		return p.proxyLoginRequiredError()
 	}
 
 	// The connector's login may have changed since it was cached, so read it again. While Vault is unreachable, rely on the cached login,
 	// which did not match.
-	if cached.unreachable && cached.err == nil {
-		return p.errDenied()
+	if cached.vaultUnreachable && cached.err == nil {
+		return p.proxyLoginRequiredError()
 	}
 	current := p.loginCache.get(ctx, arrived)
 	if current.generation != cached.generation {
@@ -91,7 +91,7 @@ func (x *exchange) authenticate(ctx context.Context) error {
 			return x.finishAuthentication(ctx, current, who)
 		}
 	}
-	return cmp.Or(current.err, p.errDenied())
+	return cmp.Or(current.err, p.proxyLoginRequiredError())
 }
 
 // logins returns the logins that the program has sent, in the Authorization header and in a SOAP message.
@@ -109,7 +109,7 @@ func (x *exchange) logins() []message.Login {
 // asksForDescription reports whether the request only fetches a WSDL or a schema.
 func (x *exchange) asksForDescription() bool {
 	r := x.request
-	return r.Method == http.MethodGet && r.ContentLength == 0 && x.service.IsDescription(r.URL.RawQuery)
+	return r.Method == http.MethodGet && r.ContentLength == 0 && x.normalizedPath.IsDescription(r.URL.RawQuery)
 }
 
 // identify returns the caller, and reports whether one of the sent logins is valid for the proxy. A valid login is the known login from
@@ -185,20 +185,20 @@ func (x *exchange) checkValidateLoginUsers(ctx context.Context) error {
 
 // A connectorLoginCache caches the login that programs must send to the proxy. The login comes from Vault's connector/ path.
 type connectorLoginCache struct {
-	vault client.Vault
-	path  string
-	reads singleflight.Group
-	last  atomic.Pointer[connectorLogin]
+	vault     client.Vault
+	vaultPath string
+	reads     singleflight.Group
+	last      atomic.Pointer[connectorLogin]
 }
 
 // A connectorLogin is the result of reading Vault's connector/ path. While Vault is unreachable, it holds the last known login.
 type connectorLogin struct {
 	message.Login
-	serverURL   string
-	err         error // why there is no login
-	readAt      time.Time
-	unreachable bool
-	generation  int // incremented when the login changes, or is readable again after access was withdrawn
+	serverURL        string
+	err              error // why there is no login
+	readAt           time.Time
+	vaultUnreachable bool
+	generation       int // incremented when the login changes, or is readable again after access was withdrawn
 }
 
 // accepts reports whether the program sent the expected login. Like Oracle, it ignores the case of the user name.
@@ -206,8 +206,8 @@ func (l *connectorLogin) accepts(sent message.Login) bool {
 	return l.err == nil && strings.EqualFold(sent.Username, l.Username) && l.Password.Equal(sent.Password)
 }
 
-// recent returns a login that is at most connectorCacheTTL old.
-func (c *connectorLoginCache) recent(ctx context.Context) *connectorLogin {
+// getOrRefresh returns a login that is at most connectorCacheTTL old.
+func (c *connectorLoginCache) getOrRefresh(ctx context.Context) *connectorLogin {
 	return c.get(ctx, clock.Monotonic().Add(-connectorCacheTTL))
 }
 
@@ -221,11 +221,11 @@ func (c *connectorLoginCache) get(ctx context.Context, since time.Time) *connect
 		}
 
 		done := c.reads.DoChan("", func() (any, error) {
-			c.last.Store(c.read(context.WithoutCancel(ctx)))
+			c.last.Store(c.readFromVault(context.WithoutCancel(ctx)))
 			return nil, nil
 		})
 
-		if last != nil && last.unreachable && last.err == nil && time.Since(last.readAt) < 2*connectorCacheTTL {
+		if last != nil && last.vaultUnreachable && last.err == nil && time.Since(last.readAt) < 2*connectorCacheTTL {
 			return last
 		}
 
@@ -237,9 +237,9 @@ func (c *connectorLoginCache) get(ctx context.Context, since time.Time) *connect
 	}
 }
 
-// read reads the login from Vault, at least minConnectorReadInterval after the last read. While Vault is unreachable, the last login stays
+// readFromVault reads the login from Vault, at least minConnectorReadInterval after the last read. While Vault is unreachable, the last login stays
 // valid.
-func (c *connectorLoginCache) read(ctx context.Context) *connectorLogin {
+func (c *connectorLoginCache) readFromVault(ctx context.Context) *connectorLogin {
 	last := c.last.Load()
 	hadLogin := last != nil && last.err == nil
 	if last != nil && time.Since(last.readAt) < minConnectorReadInterval {
@@ -249,23 +249,23 @@ func (c *connectorLoginCache) read(ctx context.Context) *connectorLogin {
 	ctx, cancel := context.WithTimeout(ctx, connectorReadTimeout)
 	defer cancel()
 	next := &connectorLogin{readAt: clock.Monotonic()}
-	answer, err := c.vault.ReadWithContext(ctx, c.path)
+	answer, err := c.vault.ReadWithContext(ctx, c.vaultPath)
 
 	// After a 403, the agent's Vault token may only have expired. Wait for its next login to Vault, and read once more.
 	// A second 403 means that access was withdrawn, which ends every session.
 	if refusal, ok := errors.AsType[*api.ResponseError](err); ok && refusal.StatusCode == http.StatusForbidden && hadLogin {
 		<-time.After(minConnectorReadInterval)
-		answer, err = c.vault.ReadWithContext(ctx, c.path)
+		answer, err = c.vault.ReadWithContext(ctx, c.vaultPath)
 	}
 
-	next.unreachable = err != nil && !client.IsWithdrawn(err)
+	next.vaultUnreachable = err != nil && !client.IsWithdrawn(err)
 	switch {
-	case next.unreachable && hadLogin:
+	case next.vaultUnreachable && hadLogin:
 		next.Login = last.Login
 	case err != nil:
-		next.err = fmt.Errorf("read %s: %w", c.path, err)
+		next.err = fmt.Errorf("read %s: %w", c.vaultPath, err)
 	case answer == nil:
-		next.err = fmt.Errorf("read %s: it does not exist: check the integration's name", c.path)
+		next.err = fmt.Errorf("read %s: it does not exist: check the integration's name", c.vaultPath)
 	default:
 		password, _ := answer.Data["oracle-financials-password"].(string)
 		next.Username, _ = answer.Data["oracle-financials-username"].(string)

@@ -48,9 +48,9 @@ type memoryLimiter struct {
 
 // A bufferClass holds the semaphores that are shared by all buffers with one size limit, normalBuffer or largeBuffer.
 type bufferClass struct {
-	limit          int
-	fallbackMemory *semaphore.Weighted
-	inspecting     *semaphore.Weighted // lets one body be inspected at a time, since that may take several times limit bytes
+	maxBytesPerBuffer int
+	fallbackMemory    *semaphore.Weighted
+	inspecting        *semaphore.Weighted // lets one body be inspected at a time, since that may take several times limit bytes
 }
 
 func newMemoryLimiter() *memoryLimiter {
@@ -112,8 +112,8 @@ func (m *memoryLimiter) reclaimSentBodies() (done func()) {
 	}
 }
 
-// A reservation is the amount of shared or fallback memory that one buffer holds.
-type reservation struct {
+// A memoryReservation is the amount of shared or fallback memory that one buffer holds.
+type memoryReservation struct {
 	from      *semaphore.Weighted
 	size      int
 	freePages func() // not nil if the buffer comes from allocate
@@ -121,7 +121,7 @@ type reservation struct {
 
 // grow enlarges r to size bytes of shared memory. If that much is not free, even after reclaiming sent bodies, grow waits for final bytes
 // of the fallback memory instead.
-func (r *reservation) grow(ctx context.Context, t *ticket, fallback *semaphore.Weighted, size, final int) error {
+func (r *memoryReservation) grow(ctx context.Context, t *queueTicket, fallback *semaphore.Weighted, size, final int) error {
 	m := t.queue.memory
 	if size <= r.size || r.growShared(m, size) {
 		return nil
@@ -141,7 +141,7 @@ func (r *reservation) grow(ctx context.Context, t *ticket, fallback *semaphore.W
 	return nil
 }
 
-func (r *reservation) growShared(m *memoryLimiter, size int) bool {
+func (r *memoryReservation) growShared(m *memoryLimiter, size int) bool {
 	held := 0
 	if r.from == m.shared {
 		held = r.size
@@ -158,7 +158,7 @@ func (r *reservation) growShared(m *memoryLimiter, size int) bool {
 }
 
 // shrink releases all but size bytes of the reservation.
-func (r *reservation) shrink(size int) {
+func (r *memoryReservation) shrink(size int) {
 	if size < r.size {
 		r.from.Release(int64(r.size - size))
 		r.size = size
@@ -166,7 +166,7 @@ func (r *reservation) shrink(size int) {
 }
 
 // free releases the whole reservation and any pages from allocate. The buffer must not be used afterwards.
-func (r *reservation) free() {
+func (r *memoryReservation) free() {
 	if r.freePages != nil {
 		r.freePages()
 		r.freePages = nil

@@ -28,8 +28,8 @@ type Options struct {
 	// RestrictHostHeader rejects requests whose Host header does not name this machine. Set it for a loopback proxy that requires no login.
 	RestrictHostHeader bool
 	Log                hclog.Logger
-	// Count, if not nil, is called once for each request.
-	Count func(Result)
+	// OnResult, if not nil, is called once for each request.
+	OnResult func(Result)
 }
 
 // Result is the outcome of a request. It is always one of the constants below.
@@ -55,7 +55,7 @@ type Proxy struct {
 	loginCache *connectorLoginCache // nil if programs need no login
 	users      *web.Users           // the users of the web config file, accepted in addition to the connector's login
 	sessions   sessionTable
-	queue      *queue
+	queue      *requestSendQueue
 	reverse    httputil.ReverseProxy
 
 	warnedOfCookie   atomic.Bool
@@ -70,7 +70,7 @@ func New(o Options) (*Proxy, error) {
 	p.queue = newQueue(p.log)
 	p.reverse = newReverseProxy(p.log)
 	if o.Config.Login == config.LoginConnector {
-		p.loginCache = &connectorLoginCache{vault: o.Vault, path: path("connector")}
+		p.loginCache = &connectorLoginCache{vault: o.Vault, vaultPath: path("connector")}
 		p.users = web.NewUsers(o.Config.WebConfigFile)
 	}
 
@@ -79,7 +79,7 @@ func New(o Options) (*Proxy, error) {
 		Vault:       o.Vault,
 		Path:        path("token"),
 		Fallback:    path("creds"),
-		Base:        upstream{o.Transport},
+		Base:        bodyAddingTransport{o.Transport},
 		MaxInFlight: o.Config.MaxInFlight,
 		NoTimeout:   true,
 		Watch:       true,
@@ -91,15 +91,15 @@ func New(o Options) (*Proxy, error) {
 // Waiting returns the number of requests that have not been sent to the pod yet.
 func (p *Proxy) Waiting() int { return int(p.queue.waiting.Load()) }
 
-// HeldPaths returns the number of URL paths that are temporarily blocked because the pod answered 401 on them.
-func (p *Proxy) HeldPaths() int { return len(p.client.HeldPaths()) }
+// BlockedURLPathCount returns the number of URL paths that are temporarily blocked because the pod answered 401 on them.
+func (p *Proxy) BlockedURLPathCount() int { return len(p.client.HeldPaths()) }
 
 // An exchange is the state of one request.
 type exchange struct {
 	proxy                 *Proxy
 	request               *http.Request
-	service               message.Service
-	ticket                *ticket
+	normalizedPath        message.NormalizedPath
+	queueTicket           *queueTicket
 	body                  *body
 	omitsCredential       bool   // the request is sent without the credential
 	responseBuffered      bool   // the whole response is in memory
@@ -112,52 +112,52 @@ type exchange struct {
 
 // ServeHTTP implements http.Handler.
 func (p *Proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	x := &exchange{proxy: p, request: r, service: message.ServiceOf(r.URL.Path), body: &body{upload: newUpload(w, r)}}
+	x := &exchange{proxy: p, request: r, normalizedPath: message.NormalizePath(r.URL.Path), body: &body{upload: newUpload(w, r)}}
 	defer x.body.upload.close()
-	if err := x.serve(r.Context(), w); err != nil {
+	if err := x.admitAndHandle(r.Context(), w); err != nil {
 		x.fail(w, err)
 	}
 }
 
-// serve admits a request to the queue and handles it. If it returns an error, it has written no response.
-func (x *exchange) serve(ctx context.Context, w http.ResponseWriter) (err error) {
-	if err := x.checkTarget(); err != nil {
+// admitAndHandle admits a request to the queue and handles it. If it returns an error, it has written no response.
+func (x *exchange) admitAndHandle(ctx context.Context, w http.ResponseWriter) (err error) {
+	if err := x.checkSafeToForward(); err != nil {
 		return err
 	}
 
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	if x.ticket, err = x.proxy.queue.admit(cancel); err != nil {
+	if x.queueTicket, err = x.proxy.queue.admit(cancel); err != nil {
 		return err
 	}
-	defer x.ticket.leave()
+	defer x.queueTicket.leaveQueue()
 	defer x.body.close()
 
 	// A broken upload, or too long a wait in the queue, is the cause of any error that follows from it.
-	if err := x.handle(ctx, w); err != nil {
+	if err := x.authenticateAndForward(ctx, w); err != nil {
 		return cmp.Or(x.body.failure(), context.Cause(ctx), err)
 	}
 	return nil
 }
 
-// handle forwards a request that has a place in the queue. It reads the body first, because that may hold the program's login.
-func (x *exchange) handle(ctx context.Context, w http.ResponseWriter) error {
-	if err := x.body.read(ctx, x.ticket, x.service, x.request.Header); err != nil {
+// authenticateAndForward forwards a request that has a place in the queue. It reads the body first, because that may hold the program's login.
+func (x *exchange) authenticateAndForward(ctx context.Context, w http.ResponseWriter) error {
+	if err := x.body.bufferAndFindLogins(ctx, x.queueTicket, x.normalizedPath, x.request.Header); err != nil {
 		return err
 	}
-	if err := x.body.checkForm(x.service, x.request.Header); err != nil {
+	if err := x.body.checkFormHasNoLogin(x.normalizedPath, x.request.Header); err != nil {
 		return err
 	}
 
-	x.ticket.markReadyToSend()
-	if err := x.authenticate(ctx); err != nil {
+	x.queueTicket.markReadyToSend()
+	if err := x.authenticateCaller(ctx); err != nil {
 		return err
 	}
 	return x.forward(ctx, w)
 }
 
-// checkTarget returns an error if a request is not meant for the pod, or must not get the credential.
-func (x *exchange) checkTarget() error {
+// checkSafeToForward returns an error if a request is not meant for the pod, or must not get the credential.
+func (x *exchange) checkSafeToForward() error {
 	r := x.request
 	// Present every request to CrossOriginProtection as a POST, because it never rejects a GET. A cross-site GET must be rejected too,
 	// since it would run as the integration user.
@@ -174,7 +174,7 @@ func (x *exchange) checkTarget() error {
 			"the host name %q is not allowed: use localhost, or start the proxy with --public-url or --login connector", r.Host)
 	}
 
-	return x.checkLoginPage()
+	return x.checkNoWebLogin()
 }
 
 // isOwnHost reports whether host is an IP address, localhost or the host of PublicURL. Rejecting other names prevents DNS rebinding,
@@ -189,7 +189,7 @@ func (p *Proxy) isOwnHost(host string) bool {
 }
 
 func (p *Proxy) count(result Result) {
-	if p.options.Count != nil {
-		p.options.Count(result)
+	if p.options.OnResult != nil {
+		p.options.OnResult(result)
 	}
 }

@@ -113,15 +113,15 @@ func TestPathThatAnswers401IsHeldAlone(t *testing.T) {
 
 			f.within(0, 200, get(rest))
 			a := f.within(0, 502, get("/closed-a"))
-			if a.Header.Get("Retry-After") == "" || f.proxy.HeldPaths() != 2 || !f.logged("/closed-a") {
-				t.Errorf("%+v: %d paths are held: %+v", c, f.proxy.HeldPaths(), a)
+			if a.Header.Get("Retry-After") == "" || f.proxy.BlockedURLPathCount() != 2 || !f.logged("/closed-a") {
+				t.Errorf("%+v: %d paths are held: %+v", c, f.proxy.BlockedURLPathCount(), a)
 			}
 			for id := range 20 {
 				f.want(502, get(fmt.Sprint(rest, "closed/", id)))
 			}
 			f.want(200, get(rest+"invoices"))
-			if f.most != 1 || f.proxy.HeldPaths() > 5 {
-				t.Errorf("%+v: %d failed logins in a row, %d held paths", c, f.most, f.proxy.HeldPaths())
+			if f.most != 1 || f.proxy.BlockedURLPathCount() > 5 {
+				t.Errorf("%+v: %d failed logins in a row, %d held paths", c, f.most, f.proxy.BlockedURLPathCount())
 			}
 		})
 	}
@@ -233,7 +233,7 @@ func TestWithdrawalStopsTheProxyAndAnOutageDoesNot(t *testing.T) {
 	t.Parallel()
 	for vault, status := range map[int]int{400: 502, 403: 502, 404: 502, 503: 200, 0: 200} {
 		for variant := range 4 {
-			run(t, config.Proxy{Login: []config.ProxyLogin{config.LoginNone, config.LoginConnector}[variant/2]}, func(_ *testing.T, f *fixture) {
+			run(t, config.Proxy{Login: []config.ProxyClientAuthMode{config.LoginNone, config.LoginConnector}[variant/2]}, func(_ *testing.T, f *fixture) {
 				f.tokens = variant%2 == 1
 				request := get(rest, basic("API_GL", f.connector))
 				f.want(200, request)

@@ -23,9 +23,9 @@ const (
 	slowWait = 2 * time.Second
 )
 
-// A queue limits how many requests wait to be sent, how long they wait, and how much memory they use. Package client decides which request
+// A requestSendQueue limits how many requests wait to be sent, how long they wait, and how much memory they use. Package client decides which request
 // is sent next.
-type queue struct {
+type requestSendQueue struct {
 	log              hclog.Logger
 	warningLimiter   rate.Sometimes
 	memory           *memoryLimiter
@@ -34,32 +34,32 @@ type queue struct {
 	inFlightCount    atomic.Int64 // requests with a credential that wait for Oracle's answer
 }
 
-func newQueue(log hclog.Logger) *queue {
-	return &queue{log: log, warningLimiter: rate.Sometimes{Interval: 10 * time.Second}, memory: newMemoryLimiter()}
+func newQueue(log hclog.Logger) *requestSendQueue {
+	return &requestSendQueue{log: log, warningLimiter: rate.Sometimes{Interval: 10 * time.Second}, memory: newMemoryLimiter()}
 }
 
-// A ticket tracks one request's place in the queue. Only one goroutine at a time uses it.
-type ticket struct {
-	queue                     *queue
-	cancel                    context.CancelCauseFunc
-	queued, readyToSend       bool
-	waited                    time.Duration // total of the waits that ended before waitingSince
-	waitingSince              time.Time
-	warningTimer, expiryTimer *time.Timer // nil while the request is not waiting, as during its upload
-	sentWithoutCredential     atomic.Bool // the request was sent without a credential, and keeps its place until it is answered
+// A queueTicket tracks one request's place in the queue. Only one goroutine at a time uses it.
+type queueTicket struct {
+	queue                          *requestSendQueue
+	cancel                         context.CancelCauseFunc
+	queued, readyToSend            bool
+	completedWaitDuration          time.Duration // total of the waits that ended before waitingSince
+	waitingSince                   time.Time
+	slowWaitLogTimer, maxWaitTimer *time.Timer // nil while the request is not waiting, as during its upload
+	sentWithoutCredential          atomic.Bool // the request was sent without a credential, and keeps its place until it is answered
 }
 
 // admit adds a request to the queue, and calls cancel if it waits too long.
-func (q *queue) admit(cancel context.CancelCauseFunc) (*ticket, error) {
+func (q *requestSendQueue) admit(cancel context.CancelCauseFunc) (*queueTicket, error) {
 	if q.waiting.Add(1) > maxWaiting {
 		q.waiting.Add(-1)
 		return nil, q.overloaded(fmt.Sprintf("%d requests are already waiting", maxWaiting))
 	}
-	return &ticket{queue: q, cancel: cancel, queued: true}, nil
+	return &queueTicket{queue: q, cancel: cancel, queued: true}, nil
 }
 
 // overloaded returns the 503 for a request that cannot wait, with advice that fits what the queue is waiting for.
-func (q *queue) overloaded(problem string) error {
+func (q *requestSendQueue) overloaded(problem string) error {
 	cause := "earlier requests wait for Oracle: try again later, send fewer at a time, or raise max_in_flight if the integration uses tokens"
 	switch {
 	case q.readyToSendCount.Load() == 0:
@@ -70,72 +70,74 @@ func (q *queue) overloaded(problem string) error {
 	return &statusError{http.StatusServiceUnavailable, Failed, problem + ", and Oracle did not process this one, because " + cause}
 }
 
-func (q *queue) waitedTooLong() error { return q.overloaded("requests have waited for a minute") }
+func (q *requestSendQueue) waitTimeoutError() error {
+	return q.overloaded("requests have waited for a minute")
+}
 
-func (q *queue) logSlowWait() {
+func (q *requestSendQueue) logSlowWait() {
 	q.warningLimiter.Do(func() {
 		q.log.Warn("requests are queued behind earlier requests or a rotation", "waiting", q.waiting.Load())
 	})
 }
 
-func (t *ticket) startTimers() {
+func (t *queueTicket) startWaitTimers() {
 	t.waitingSince = clock.Monotonic()
-	t.warningTimer = time.AfterFunc(slowWait-t.waited, t.queue.logSlowWait)
-	t.expiryTimer = time.AfterFunc(maxWait-t.waited, t.expire)
+	t.slowWaitLogTimer = time.AfterFunc(slowWait-t.completedWaitDuration, t.queue.logSlowWait)
+	t.maxWaitTimer = time.AfterFunc(maxWait-t.completedWaitDuration, t.expire)
 }
 
-// stopTimers stops counting the request's waiting time. It returns false if maxWait has already passed.
-func (t *ticket) stopTimers() bool {
-	if t.expiryTimer == nil {
+// stopWaitTimers stops counting the request's waiting time. It returns false if maxWait has already passed.
+func (t *queueTicket) stopWaitTimers() bool {
+	if t.maxWaitTimer == nil {
 		return true
 	}
-	t.warningTimer.Stop()
-	inTime := t.expiryTimer.Stop()
-	t.warningTimer = nil
-	t.expiryTimer = nil
-	t.waited += time.Since(t.waitingSince)
+	t.slowWaitLogTimer.Stop()
+	inTime := t.maxWaitTimer.Stop()
+	t.slowWaitLogTimer = nil
+	t.maxWaitTimer = nil
+	t.completedWaitDuration += time.Since(t.waitingSince)
 	return inTime
 }
 
-func (t *ticket) expire() {
+func (t *queueTicket) expire() {
 	if t.sentWithoutCredential.Load() {
 		t.cancel(errDescriptionTimeout)
 		return
 	}
-	t.cancel(t.queue.waitedTooLong())
+	t.cancel(t.queue.waitTimeoutError())
 }
 
 // acquire waits for n units of s. The time counts towards maxWait.
-func (t *ticket) acquire(ctx context.Context, s *semaphore.Weighted, n int) error {
+func (t *queueTicket) acquire(ctx context.Context, s *semaphore.Weighted, n int) error {
 	if s.TryAcquire(int64(n)) {
 		return nil
 	}
-	t.startTimers()
-	defer t.stopTimers()
+	t.startWaitTimers()
+	defer t.stopWaitTimers()
 	return s.Acquire(ctx, int64(n))
 }
 
 // markReadyToSend records that enough of the body is buffered to send the request. From then until leave is called, all time counts towards
 // maxWait.
-func (t *ticket) markReadyToSend() {
+func (t *queueTicket) markReadyToSend() {
 	t.readyToSend = true
 	t.queue.readyToSendCount.Add(1)
-	t.startTimers()
+	t.startWaitTimers()
 }
 
-// rejoin puts a request back into the queue after it was sent, so that maxWait also limits its wait for a second attempt.
-func (t *ticket) rejoin() {
+// rejoinQueue puts a request back into the queue after it was sent, so that maxWait also limits its wait for a second attempt.
+func (t *queueTicket) rejoinQueue() {
 	if !t.queued {
 		t.queue.waiting.Add(1)
 		t.queued = true
-		t.waited = 0
+		t.completedWaitDuration = 0
 		t.markReadyToSend()
 	}
 }
 
-// leave removes the request from the queue. It returns false if maxWait has already passed. It may be called twice.
-func (t *ticket) leave() bool {
-	inTime := t.stopTimers()
+// leaveQueue removes the request from the queue. It returns false if maxWait has already passed. It may be called twice.
+func (t *queueTicket) leaveQueue() bool {
+	inTime := t.stopWaitTimers()
 	if t.queued {
 		t.queue.waiting.Add(-1)
 	}

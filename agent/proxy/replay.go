@@ -30,10 +30,10 @@ type replay struct {
 	readLock      chan struct{} // held during a Read, because an old attempt may still be waiting for bytes that the new one needs
 
 	mu              sync.Mutex
-	pieces          [][]byte    // the bytes of the body that are kept for a retry; nil once the body cannot be sent again
-	reserved        reservation // the memory of the first piece; empty if that piece counts against replayMemory
-	replayBytesUsed int         // this body's share of replayMemory
-	latest          *attempt
+	pieces          [][]byte          // the bytes of the body that are kept for a retry; nil once the body cannot be sent again
+	reserved        memoryReservation // the memory of the first piece; empty if that piece counts against replayMemory
+	replayBytesUsed int               // this body's share of replayMemory
+	latest          *replayReader
 	noMoreAttempts  bool // no further attempt will start
 }
 
@@ -51,13 +51,13 @@ func newReplay(b *body, m *memoryLimiter) *replay {
 	}
 
 	b.head = nil
-	b.pages = nil
-	b.reserved = reservation{}
+	b.mappedBuffer = nil
+	b.reserved = memoryReservation{}
 	return r
 }
 
 // start ends the latest attempt and begins a new one. It returns nil if the body cannot be sent again.
-func (r *replay) start() *attempt {
+func (r *replay) start() *replayReader {
 	if r.latest != nil {
 		r.latest.close()
 		// Wait for a running Read to return. If that Read reaches the end of the upload, it writes the request's trailers, which would race
@@ -73,7 +73,7 @@ func (r *replay) start() *attempt {
 		return nil
 	}
 
-	r.latest = &attempt{replay: r, done: make(chan struct{})}
+	r.latest = &replayReader{replay: r, done: make(chan struct{})}
 	r.latest.mayPreventRetry = !r.fullyBuffered || (r.reserved.size > 0 && len(r.pieces[0]) > normalBuffer)
 	return r.latest
 }
@@ -83,7 +83,7 @@ func (r *replay) freeAfterLastAttempt() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.noMoreAttempts = true
-	if r.latest.ended || r.latest.atEnd() {
+	if r.latest.ended || r.latest.hasReadAllPieces() {
 		r.freeBuffersLocked()
 	}
 }
@@ -93,7 +93,7 @@ func (r *replay) freeAfterLastAttempt() {
 func (r *replay) freeIfFullySent() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.latest.ended && r.latest.atEnd() {
+	if r.latest.ended && r.latest.hasReadAllPieces() {
 		r.freeBuffersLocked()
 	}
 }
@@ -109,27 +109,27 @@ func (r *replay) freeBuffersLocked() {
 	r.replayBytesUsed = 0
 }
 
-// An attempt is the reader for one try at sending a request body. It returns the kept bytes first, and then the rest of the upload.
-type attempt struct {
+// A replayReader is the reader for one try at sending a request body. It returns the kept bytes first, and then the rest of the upload.
+type replayReader struct {
 	*replay
 	mayPreventRetry bool            // the body is longer than normalBuffer, and sending it may rule out another attempt
 	expectAnswered  <-chan struct{} // closed when the pod has answered Expect; nil if there is no answer to wait for
 	done            chan struct{}   // closed when the attempt has ended
-	// paused makes Read block until the attempt has ended. A read error would make the transport drop the rest of the response.
-	paused atomic.Bool
+	// readsBlocked makes Read block until the attempt has ended. A read error would make the transport drop the rest of the response.
+	readsBlocked atomic.Bool
 
 	// The lock of the replay guards these fields.
-	piece, offset int
-	ended         bool
+	pieceIndex, offsetInPiece int
+	ended                     bool
 }
 
 // Read implements io.Reader.
-func (a *attempt) Read(p []byte) (int, error) {
+func (a *replayReader) Read(p []byte) (int, error) {
 	a.readLock <- struct{}{}
 	defer func() { <-a.readLock }()
 
 	n, err := a.read(p)
-	if a.paused.Load() {
+	if a.readsBlocked.Load() {
 		<-a.done
 	}
 
@@ -141,14 +141,14 @@ func (a *attempt) Read(p []byte) (int, error) {
 	}
 }
 
-func (a *attempt) read(p []byte) (int, error) {
-	if n, err := a.readPiece(p); n > 0 || err != nil || len(p) == 0 {
+func (a *replayReader) read(p []byte) (int, error) {
+	if n, err := a.readBuffered(p); n > 0 || err != nil || len(p) == 0 {
 		return n, err
 	}
 
-	if room := a.makeRoom(); room != nil {
+	if room := a.reserveReplaySpace(); room != nil {
 		n, err := a.upload.Read(room[:min(len(room), len(p))])
-		a.extendLastPiece(n)
+		a.extendReplayBuffer(n)
 		return copy(p, room[:n]), err
 	}
 
@@ -159,21 +159,21 @@ func (a *attempt) read(p []byte) (int, error) {
 	return a.upload.Read(p)
 }
 
-// readPiece copies the next kept bytes of the body to p. It returns 0 and no error if the next bytes must come from the upload.
-func (a *attempt) readPiece(p []byte) (int, error) {
+// readBuffered copies the next kept bytes of the body to p. It returns 0 and no error if the next bytes must come from the upload.
+func (a *replayReader) readBuffered(p []byte) (int, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
 	switch {
 	case a.ended:
 		return 0, net.ErrClosed
-	case !a.atEnd():
-		if a.offset == len(a.pieces[a.piece]) {
-			a.piece++
-			a.offset = 0
+	case !a.hasReadAllPieces():
+		if a.offsetInPiece == len(a.pieces[a.pieceIndex]) {
+			a.pieceIndex++
+			a.offsetInPiece = 0
 		}
-		n := copy(p, a.pieces[a.piece][a.offset:]) // 0 only for an empty last piece
-		a.offset += n
+		n := copy(p, a.pieces[a.pieceIndex][a.offsetInPiece:]) // 0 only for an empty last piece
+		a.offsetInPiece += n
 		return n, nil
 	case a.fullyBuffered:
 		return 0, io.EOF
@@ -182,14 +182,14 @@ func (a *attempt) readPiece(p []byte) (int, error) {
 	return 0, nil
 }
 
-// atEnd reports whether the attempt has read all kept bytes of the body. The caller must hold a.mu.
-func (a *attempt) atEnd() bool {
-	return a.pieces == nil || (a.piece == len(a.pieces)-1 && a.offset == len(a.pieces[a.piece]))
+// hasReadAllPieces reports whether the attempt has read all kept bytes of the body. The caller must hold a.mu.
+func (a *replayReader) hasReadAllPieces() bool {
+	return a.pieces == nil || (a.pieceIndex == len(a.pieces)-1 && a.offsetInPiece == len(a.pieces[a.pieceIndex]))
 }
 
-// makeRoom returns space in which to keep the next bytes of the upload: the unused end of the last piece, after adding a piece if
+// reserveReplaySpace returns space in which to keep the next bytes of the upload: the unused end of the last piece, after adding a piece if
 // necessary. It returns nil if no more bytes can be kept.
-func (a *attempt) makeRoom() []byte {
+func (a *replayReader) reserveReplaySpace() []byte {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
@@ -197,32 +197,32 @@ func (a *attempt) makeRoom() []byte {
 		return nil
 	}
 
-	if a.offset == cap(a.pieces[a.piece]) {
+	if a.offsetInPiece == cap(a.pieces[a.pieceIndex]) {
 		if !a.memory.tryReserveForReplay(pieceSize, streamedReplayMemory) {
 			return nil
 		}
 		a.replayBytesUsed += pieceSize
 		a.pieces = append(a.pieces, make([]byte, 0, pieceSize))
-		a.piece++
-		a.offset = 0
+		a.pieceIndex++
+		a.offsetInPiece = 0
 	}
 
-	return a.pieces[a.piece][a.offset:cap(a.pieces[a.piece])]
+	return a.pieces[a.pieceIndex][a.offsetInPiece:cap(a.pieces[a.pieceIndex])]
 }
 
-// extendLastPiece adds n bytes of the room that makeRoom returned to the last piece.
-func (a *attempt) extendLastPiece(n int) {
+// extendReplayBuffer adds n bytes of the room that reserveReplaySpace returned to the last piece.
+func (a *replayReader) extendReplayBuffer(n int) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.pieces != nil {
-		a.offset += n
-		a.pieces[a.piece] = a.pieces[a.piece][:a.offset]
+		a.offsetInPiece += n
+		a.pieces[a.pieceIndex] = a.pieces[a.pieceIndex][:a.offsetInPiece]
 	}
 }
 
 // awaitExpectAnswer waits a limited time for the pod to answer the Expect header, if one was sent. This is the pod's last chance to refuse
 // the request while the body can still be sent again.
-func (a *attempt) awaitExpectAnswer() {
+func (a *replayReader) awaitExpectAnswer() {
 	if a.expectAnswered == nil {
 		return
 	}
@@ -244,7 +244,7 @@ func (a *attempt) awaitExpectAnswer() {
 
 // tryStopBuffering frees the kept body, so that a can read the rest of the upload without keeping it. No retry is possible afterwards. If a
 // has already ended, tryStopBuffering does nothing and returns false.
-func (a *attempt) tryStopBuffering() bool {
+func (a *replayReader) tryStopBuffering() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if !a.ended {
@@ -255,17 +255,17 @@ func (a *attempt) tryStopBuffering() bool {
 
 // close ends the attempt, and frees the kept body if no attempt will follow. A fully sent body that holds shared or fallback memory is
 // marked as reclaimable, or freed at once if another request is waiting for memory.
-func (a *attempt) close() {
+func (a *replayReader) close() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if !a.ended && (a.noMoreAttempts || (a.fullyBuffered && a.reserved.size > 0 && a.atEnd() && !a.memory.tryMarkReclaimable(a.replay))) {
+	if !a.ended && (a.noMoreAttempts || (a.fullyBuffered && a.reserved.size > 0 && a.hasReadAllPieces() && !a.memory.tryMarkReclaimable(a.replay))) {
 		a.freeBuffersLocked()
 	}
 	a.end()
 }
 
 // end makes later calls of Read fail. The caller must hold a.mu.
-func (a *attempt) end() {
+func (a *replayReader) end() {
 	if !a.ended {
 		a.ended = true
 		close(a.done)

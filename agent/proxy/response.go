@@ -25,7 +25,7 @@ func (x *exchange) replaceLinks(response *http.Response) error {
 	links := message.LinkRewriter{PodHost: strings.TrimSuffix(response.Request.URL.Host, ":443"), ProxyURL: x.publicURL()}
 	links.RewriteHeader(response.Header)
 
-	format := x.service.FormatOf(x.request.URL.RawQuery, response)
+	format := x.normalizedPath.LinkFormatOf(x.request.URL.RawQuery, response)
 	coding, known := message.CodingOf(response.Header)
 	hasBody := response.ContentLength != 0 && x.request.Method != http.MethodHead
 	switch {
@@ -64,7 +64,7 @@ func (x *exchange) replaceJSONLinks(response *http.Response, links message.LinkR
 		}
 		if complete {
 			x.responseBuffered = true
-			return replaceBodyIfChanged(response, coding, text, links.RewriteJSON(x.service, text))
+			return replaceBodyIfChanged(response, coding, text, links.RewriteJSON(x.normalizedPath, text))
 		}
 	}
 
@@ -75,7 +75,7 @@ func (x *exchange) replaceJSONLinks(response *http.Response, links message.LinkR
 	}
 
 	// Read response.Body to its end to receive the trailers. The decompressor may stop earlier.
-	setContent(response, io.MultiReader(coding.Encode(links.RewriteJSONStream(x.service, decoded)), response.Body), -1)
+	setContent(response, io.MultiReader(coding.Encode(links.RewriteJSONStream(x.normalizedPath, decoded)), response.Body), -1)
 	return nil
 }
 

@@ -21,13 +21,13 @@ const expectPause = time.Hour
 // send takes the request out of the queue, and sends r with the program's body. In a SOAP body, login replaces the program's own login.
 func (x *exchange) send(transport http.RoundTripper, r *http.Request, login message.Login) (*http.Response, error) {
 	if x.omitsCredential { // a request for a WSDL stays in the queue until it is answered, as MaxInFlight does not limit it
-		x.ticket.sentWithoutCredential.Store(true)
+		x.queueTicket.sentWithoutCredential.Store(true)
 	} else {
-		if inTime := x.ticket.leave(); !inTime {
-			return nil, x.ticket.queue.waitedTooLong()
+		if inTime := x.queueTicket.leaveQueue(); !inTime {
+			return nil, x.queueTicket.queue.waitTimeoutError()
 		}
-		x.ticket.queue.inFlightCount.Add(1)
-		defer x.ticket.queue.inFlightCount.Add(-1)
+		x.queueTicket.queue.inFlightCount.Add(1)
+		defer x.queueTicket.queue.inFlightCount.Add(-1)
 	}
 
 	rejectedAt := x.proxy.expectRejectedAt.Load()
@@ -50,7 +50,7 @@ func (x *exchange) send(transport http.RoundTripper, r *http.Request, login mess
 
 	// After a 401, a second attempt may follow, and the queue limits the wait for it.
 	if err == nil && response.StatusCode == http.StatusUnauthorized {
-		x.ticket.rejoin()
+		x.queueTicket.rejoinQueue()
 	}
 	return response, err
 }
@@ -72,7 +72,7 @@ func (x *exchange) sendOnce(transport http.RoundTripper, r *http.Request, login 
 
 	// A long body may not fit into the memory for a second attempt, so use Expect to let the pod refuse the credential before the body is
 	// sent.
-	replayed, _ := original.(*attempt) // nil for a body of up to smallBody bytes, which needs no replay
+	replayed, _ := original.(*replayReader) // nil for a body of up to smallBody bytes, which needs no replay
 	if replayed != nil && replayed.mayPreventRetry && mayExpect {
 		var reacted func()
 		r, reacted = withExpect(r, replayed)
@@ -116,7 +116,7 @@ func (x *exchange) sendOnce(transport http.RoundTripper, r *http.Request, login 
 
 // withExpect returns a copy of r that asks for 100 Continue, so that the pod can refuse the credential before the body is sent. The
 // caller must call reacted once the pod has answered.
-func withExpect(r *http.Request, a *attempt) (_ *http.Request, reacted func()) {
+func withExpect(r *http.Request, a *replayReader) (_ *http.Request, reacted func()) {
 	answered := make(chan struct{})
 	a.expectAnswered = answered
 	reacted = sync.OnceFunc(func() { close(answered) })
@@ -126,21 +126,21 @@ func withExpect(r *http.Request, a *attempt) (_ *http.Request, reacted func()) {
 	return r, reacted
 }
 
-// A sentBody is a request body that frees its buffers and compressors when the transport closes it. The request itself stays in memory
+// A bufferFreeingBody is a request body that frees its buffers and compressors when the transport closes it. The request itself stays in memory
 // until it is answered.
-type sentBody struct {
+type bufferFreeingBody struct {
 	content atomic.Pointer[io.Reader]
-	attempt *attempt // nil for a body of up to smallBody bytes, which needs no replay
+	attempt *replayReader // nil for a body of up to smallBody bytes, which needs no replay
 }
 
-func newSentBody(content io.Reader, a *attempt) *sentBody {
-	b := &sentBody{attempt: a}
+func newSentBody(content io.Reader, a *replayReader) *bufferFreeingBody {
+	b := &bufferFreeingBody{attempt: a}
 	b.content.Store(&content)
 	return b
 }
 
 // Read implements io.Reader.
-func (b *sentBody) Read(p []byte) (int, error) {
+func (b *bufferFreeingBody) Read(p []byte) (int, error) {
 	if content := b.content.Load(); content != nil {
 		return (*content).Read(p)
 	}
@@ -148,7 +148,7 @@ func (b *sentBody) Read(p []byte) (int, error) {
 }
 
 // Close implements io.Closer.
-func (b *sentBody) Close() error {
+func (b *bufferFreeingBody) Close() error {
 	b.content.Store(nil)
 	if b.attempt != nil {
 		b.attempt.close()

@@ -36,7 +36,7 @@ func Open(ctx context.Context, c config.Proxy, vault client.Vault, log hclog.Log
 
 	tcp, isTCP := s.listener.Addr().(*net.TCPAddr)
 	local := isTCP && tcp.IP.IsLoopback() && c.Login == config.LoginNone && c.WebConfigFile == ""
-	if s.Proxy, err = New(Options{Config: c, Vault: vault, Transport: NewTransport(roots), RestrictHostHeader: local, Log: log, Count: count}); err != nil {
+	if s.Proxy, err = New(Options{Config: c, Vault: vault, Transport: NewTransport(roots), RestrictHostHeader: local, Log: log, OnResult: count}); err != nil {
 		s.Close()
 		return nil, err
 	}
@@ -71,7 +71,7 @@ func (s *Server) CheckVaultAccess(ctx context.Context) error {
 	}
 
 	s.log.Info("the proxy is listening", "address", s.listener.Addr().String(),
-		"server", credential.ServerURL, "user", credential.Username, "for", s.allowedUsersText())
+		"server", credential.ServerURL, "user", credential.Username, "for", s.whoCanConnectText())
 	return nil
 }
 
@@ -80,8 +80,8 @@ func (s *Server) Run(ctx context.Context) error {
 	return web.ServeStreams(ctx, lingeringListener{s.listener}, s.config.WebConfigFile, s.Proxy, s.loginCache != nil, s.options.Log)
 }
 
-// allowedUsersText describes who can use the proxy to act as the integration user.
-func (s *Server) allowedUsersText() string {
+// whoCanConnectText describes who can use the proxy to act as the integration user.
+func (s *Server) whoCanConnectText() string {
 	tcp, isTCP := s.listener.Addr().(*net.TCPAddr)
 	who := "everyone who can reach this address"
 	switch {

@@ -27,8 +27,8 @@ const (
 
 // findSession returns the known session to which the request belongs, or nil. If a SOAP message has session IDs, they must all name the
 // same known session. Otherwise findSession looks at the cookies.
-func (x *exchange) findSession() *session {
-	component := x.service.PodComponent()
+func (x *exchange) findSession() *applicationSession {
+	component := x.normalizedPath.PodComponent()
 	sessions := &x.proxy.sessions
 	if component == "" {
 		return nil
@@ -50,16 +50,16 @@ func (x *exchange) findSession() *session {
 	return nil
 }
 
-// resumeSession reports whether the request belongs to a session that is still allowed. Such a request is forwarded without the
+// admitIfInSession reports whether the request belongs to a session that is still allowed. Such a request is forwarded without the
 // integration's credential, so Oracle alone decides what the session may do.
-func (x *exchange) resumeSession(ctx context.Context) (bool, error) {
+func (x *exchange) admitIfInSession(ctx context.Context) (bool, error) {
 	p := x.proxy
 	s := x.findSession()
 	if s == nil || (x.body.soap != nil && x.body.soap.BodyLogin) {
 		return false, nil
 	}
 
-	login := p.loginCache.recent(ctx)
+	login := p.loginCache.getOrRefresh(ctx)
 	if login.err != nil {
 		return false, login.err
 	}
@@ -79,8 +79,8 @@ func (x *exchange) resumeSession(ctx context.Context) (bool, error) {
 		return false, nil
 	}
 
-	if !x.ticket.leave() { // a report may take longer than a request may wait in the queue
-		return false, x.proxy.queue.waitedTooLong()
+	if !x.queueTicket.leaveQueue() { // a report may take longer than a request may wait in the queue
+		return false, x.proxy.queue.waitTimeoutError()
 	}
 
 	p.sessions.use(s)
@@ -91,7 +91,7 @@ func (x *exchange) resumeSession(ctx context.Context) (bool, error) {
 
 // trackSession records the session that Oracle's response opens or closes.
 func (x *exchange) trackSession(response *http.Response) {
-	component := x.service.PodComponent()
+	component := x.normalizedPath.PodComponent()
 	soap := x.body.soap
 	if x.proxy.loginCache == nil || component == "" || response.StatusCode >= http.StatusBadRequest {
 		return
@@ -125,10 +125,10 @@ func (x *exchange) trackSession(response *http.Response) {
 	}
 
 	host, _, _ := net.SplitHostPort(x.request.RemoteAddr)
-	x.proxy.sessions.add(&session{
-		caller:    x.caller,
-		serverURL: response.Request.URL.Scheme + "://" + response.Request.URL.Host,
-		group:     sessionGroup{clientIP: host, user: x.caller.user, podComponent: component},
+	x.proxy.sessions.add(&applicationSession{
+		caller:        x.caller,
+		serverURL:     response.Request.URL.Scheme + "://" + response.Request.URL.Host,
+		evictionGroup: sessionEvictionGroup{clientIP: host, user: x.caller.user, podComponent: component},
 	}, ids[:min(len(ids), maxSessionIDs)])
 }
 
@@ -146,14 +146,14 @@ func (x *exchange) warnOfSecureCookie(response *http.Response) {
 	}
 }
 
-// A session is a session that a program opened through this proxy.
-type session struct {
+// An applicationSession is a session that a program opened through this proxy.
+type applicationSession struct {
 	caller    caller
 	serverURL string
 	keys      []sessionKey
 
-	group sessionGroup
-	place *list.Element // in the list of the group; nil once the session has ended
+	evictionGroup sessionEvictionGroup
+	place         *list.Element // in the list of the group; nil once the session has ended
 }
 
 // A sessionKey is the hash of a pod component's name and a session ID. The ID itself is not kept.
@@ -163,10 +163,10 @@ func keyOf(component message.PodComponent, id secret.Value) sessionKey {
 	return sha256.Sum256([]byte(string(component) + "\x00" + id.Reveal()))
 }
 
-// A sessionGroup is the key by which sessions are grouped for eviction: a full table evicts from its largest group. The proxy cannot tell
+// A sessionEvictionGroup is the key by which sessions are grouped for eviction: a full table evicts from its largest group. The proxy cannot tell
 // programs on one machine apart, so sessions that were resumed are grouped separately from those that were only opened. A program that logs
 // in endlessly then displaces only unused sessions.
-type sessionGroup struct {
+type sessionEvictionGroup struct {
 	clientIP, user string
 	podComponent   message.PodComponent
 	wasResumed     bool
@@ -176,11 +176,11 @@ type sessionGroup struct {
 type sessionTable struct {
 	mu     sync.Mutex
 	count  int
-	byKey  map[sessionKey]*session
-	groups map[sessionGroup]*list.List // each list starts with its least recently used session
+	byKey  map[sessionKey]*applicationSession
+	groups map[sessionEvictionGroup]*list.List // each list starts with its least recently used session
 }
 
-func (t *sessionTable) find(component message.PodComponent, id secret.Value) *session {
+func (t *sessionTable) find(component message.PodComponent, id secret.Value) *applicationSession {
 	key := keyOf(component, id)
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -188,13 +188,13 @@ func (t *sessionTable) find(component message.PodComponent, id secret.Value) *se
 }
 
 // add records a session under each of its IDs.
-func (t *sessionTable) add(s *session, ids []secret.Value) {
+func (t *sessionTable) add(s *applicationSession, ids []secret.Value) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
 	if t.byKey == nil {
-		t.byKey = map[sessionKey]*session{}
-		t.groups = map[sessionGroup]*list.List{}
+		t.byKey = map[sessionKey]*applicationSession{}
+		t.groups = map[sessionEvictionGroup]*list.List{}
 	}
 
 	// If the table is full, evict the least recently used session of the largest group.
@@ -205,29 +205,29 @@ func (t *sessionTable) add(s *session, ids []secret.Value) {
 				largest = group
 			}
 		}
-		t.remove(largest.Front().Value.(*session))
+		t.remove(largest.Front().Value.(*applicationSession))
 	}
 
 	for _, id := range ids {
-		key := keyOf(s.group.podComponent, id)
+		key := keyOf(s.evictionGroup.podComponent, id)
 		s.keys = append(s.keys, key)
 		t.byKey[key] = s
 	}
-	t.link(s)
+	t.addToGroupList(s)
 }
 
 // use marks s as the most recently used session.
-func (t *sessionTable) use(s *session) {
+func (t *sessionTable) use(s *applicationSession) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if s.place != nil {
-		t.unlink(s)
-		s.group.wasResumed = true
-		t.link(s)
+		t.removeFromGroupList(s)
+		s.evictionGroup.wasResumed = true
+		t.addToGroupList(s)
 	}
 }
 
-func (t *sessionTable) end(s *session) {
+func (t *sessionTable) end(s *applicationSession) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if s.place != nil {
@@ -240,15 +240,15 @@ func (t *sessionTable) clear() {
 	defer t.mu.Unlock()
 	for _, group := range t.groups {
 		for group.Len() > 0 {
-			t.remove(group.Front().Value.(*session))
+			t.remove(group.Front().Value.(*applicationSession))
 		}
 	}
 }
 
 // remove deletes s and its keys, except keys that a newer session has taken over. The caller must hold t.mu, as must callers of link and
 // unlink.
-func (t *sessionTable) remove(s *session) {
-	t.unlink(s)
+func (t *sessionTable) remove(s *applicationSession) {
+	t.removeFromGroupList(s)
 	for _, key := range s.keys {
 		if t.byKey[key] == s {
 			delete(t.byKey, key)
@@ -256,19 +256,19 @@ func (t *sessionTable) remove(s *session) {
 	}
 }
 
-func (t *sessionTable) link(s *session) {
-	if t.groups[s.group] == nil {
-		t.groups[s.group] = list.New()
+func (t *sessionTable) addToGroupList(s *applicationSession) {
+	if t.groups[s.evictionGroup] == nil {
+		t.groups[s.evictionGroup] = list.New()
 	}
-	s.place = t.groups[s.group].PushBack(s)
+	s.place = t.groups[s.evictionGroup].PushBack(s)
 	t.count++
 }
 
-func (t *sessionTable) unlink(s *session) {
-	group := t.groups[s.group]
+func (t *sessionTable) removeFromGroupList(s *applicationSession) {
+	group := t.groups[s.evictionGroup]
 	group.Remove(s.place)
 	if group.Len() == 0 {
-		delete(t.groups, s.group)
+		delete(t.groups, s.evictionGroup)
 	}
 	s.place = nil
 	t.count--

@@ -19,7 +19,7 @@ func (p *Proxy) isOwnURL(r *http.Request) bool {
 	if r.URL.Hostname() == "" || r.URL.User != nil {
 		return false
 	}
-	return p.isPublicURL(r.URL) || targetsLocalEndpoint(r)
+	return p.isPublicURL(r.URL) || targetsListenAddress(r)
 }
 
 // isPublicURL reports whether target has the scheme, host and port of the proxy's public URL.
@@ -33,8 +33,8 @@ func (p *Proxy) isPublicURL(target *url.URL) bool {
 	return target.Scheme == public.Scheme && sameHost && portOf(target) == portOf(public)
 }
 
-// targetsLocalEndpoint reports whether the URL of r names the local end of the connection on which r arrived.
-func targetsLocalEndpoint(r *http.Request) bool {
+// targetsListenAddress reports whether the URL of r names the local end of the connection on which r arrived.
+func targetsListenAddress(r *http.Request) bool {
 	scheme := "http"
 	serverName := ""
 	if r.TLS != nil {

@@ -63,12 +63,12 @@ func NewTransport(roots *x509.CertPool) *http.Transport {
 	}
 }
 
-// An upstream is the last RoundTripper before the network. Package client has already set the Authorization header. The upstream
+// A bodyAddingTransport is the last RoundTripper before the network. Package client has already set the Authorization header. The upstream
 // adds the request body, and edits any SOAP login in the body to match that header.
-type upstream struct{ transport *http.Transport }
+type bodyAddingTransport struct{ transport *http.Transport }
 
 // RoundTrip implements http.RoundTripper. It changes r, which is a copy for this attempt.
-func (u upstream) RoundTrip(r *http.Request) (*http.Response, error) {
+func (u bodyAddingTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	x := exchangeOf(r)
 	if x == nil {
 		return u.transport.RoundTrip(r)
@@ -90,8 +90,8 @@ func (u upstream) RoundTrip(r *http.Request) (*http.Response, error) {
 	return response, nil
 }
 
-// evidenceSender returns the facts about the request that package client needs to judge from the response whether Oracle accepted the login.
-func (x *exchange) evidenceSender() *evidence.Sender {
+// loginEvidenceFacts returns the facts about the request that package client needs to judge from the response whether Oracle accepted the login.
+func (x *exchange) loginEvidenceFacts() *evidence.Sender {
 	return &evidence.Sender{BodyLogin: x.body.soap != nil && x.body.soap.BodyLogin, Decompress: decompress}
 }
 

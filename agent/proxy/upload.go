@@ -141,9 +141,9 @@ func (u *upload) close() {
 	u.closed = true
 }
 
-// discard reads and drops the rest of the body while the response is being written, because many programs read nothing until their upload
+// drainInBackground reads and drops the rest of the body while the response is being written, because many programs read nothing until their upload
 // is complete. It starts when the channel unused is closed, or at once if unused is nil. The handler must call wait before it returns.
-func (u *upload) discard(unused <-chan struct{}) (wait func()) {
+func (u *upload) drainInBackground(unused <-chan struct{}) (wait func()) {
 	if u.complete() {
 		return func() {}
 	}

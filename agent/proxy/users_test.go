@@ -30,7 +30,7 @@ func writeUser(t *testing.T, file, password, more string) {
 
 func TestUsersOfTheWebConfigFile(t *testing.T) {
 	t.Parallel()
-	for login, forConnector := range map[config.ProxyLogin]int{config.LoginNone: 401, config.LoginConnector: 200} {
+	for login, forConnector := range map[config.ProxyClientAuthMode]int{config.LoginNone: 401, config.LoginConnector: 200} {
 		f := &fixture{reads: map[string]int{}, settings: settings{connector: "For-the-proxy"}}
 		pod := httptest.NewTLSServer(f)
 		t.Cleanup(pod.Close)

@@ -91,7 +91,7 @@ func TestVaultPathCanBeRead(t *testing.T) {
 func TestMisleadingExpiryIsNotShown(t *testing.T) {
 	t.Parallel()
 	m := locked()
-	m.ExpiryMisleads = true
+	m.HideExpiry = true
 	if body := received(t, m)[0].Body; strings.Contains(body, "2026-12-30") {
 		t.Errorf("got\n%s", body)
 	}

@@ -136,7 +136,7 @@ func encodeAlerts(all []alert) (payload, error) {
 func alertsForMessage(m Message, firingSeverity account.Severity, now time.Time) []alert {
 	switch m.Kind {
 	case Expiry, Roles, Test:
-		return []alert{newAlert(m, AlertClass{m.Kind, m.Severity}, now, now.Add(oneTimeAlertLifetime))}
+		return []alert{newAlert(m, AlertKindAndSeverity{m.Kind, m.Severity}, now, now.Add(oneTimeAlertLifetime))}
 	case Resolved:
 		var ended []alert
 		for _, class := range alertsToEnd(m, firingSeverity) {
@@ -146,9 +146,9 @@ func alertsForMessage(m Message, firingSeverity account.Severity, now time.Time)
 	case Trouble, Reminder:
 	}
 
-	out := []alert{newAlert(m, AlertClass{Trouble, m.Severity}, now, now.Add(alertLifetime))}
+	out := []alert{newAlert(m, AlertKindAndSeverity{Trouble, m.Severity}, now, now.Add(alertLifetime))}
 	if firingSeverity != "" && firingSeverity != m.Severity {
-		out = append(out, newAlert(m, AlertClass{Trouble, firingSeverity}, now, alertEndTime(m, now)))
+		out = append(out, newAlert(m, AlertKindAndSeverity{Trouble, firingSeverity}, now, alertEndTime(m, now)))
 	}
 	return out
 }
@@ -164,25 +164,25 @@ func alertEndTime(m Message, now time.Time) time.Time {
 
 // alertsToEnd returns the alerts that must end when m resolves a problem. If the problem's severity is unknown, it returns an alert for
 // each severity. That is harmless, because Alertmanager notifies people only if the ended alert was firing.
-func alertsToEnd(m Message, firingSeverity account.Severity) []AlertClass {
+func alertsToEnd(m Message, firingSeverity account.Severity) []AlertKindAndSeverity {
 	switch {
-	case m.ReplacedAlert != AlertClass{}:
-		return []AlertClass{m.ReplacedAlert}
+	case m.ReplacedAlert != AlertKindAndSeverity{}:
+		return []AlertKindAndSeverity{m.ReplacedAlert}
 	case firingSeverity != "":
-		return []AlertClass{{Trouble, firingSeverity}}
+		return []AlertKindAndSeverity{{Trouble, firingSeverity}}
 	}
 
-	var all []AlertClass
+	var all []AlertKindAndSeverity
 	for _, severity := range []account.Severity{account.SeverityCritical, account.SeverityWarning, account.SeverityUnknown} {
 		if severity == m.Severity {
-			return []AlertClass{{Trouble, severity}}
+			return []AlertKindAndSeverity{{Trouble, severity}}
 		}
-		all = append(all, AlertClass{Trouble, severity})
+		all = append(all, AlertKindAndSeverity{Trouble, severity})
 	}
 	return all
 }
 
-func newAlert(m Message, as AlertClass, now, ends time.Time) alert {
+func newAlert(m Message, as AlertKindAndSeverity, now, ends time.Time) alert {
 	starts := m.Since
 	oneTime := m.Kind == Expiry || m.Kind == Roles || m.Kind == Test
 	if starts.IsZero() || oneTime {
@@ -232,7 +232,7 @@ func serverLabel(serverURL string) string {
 	return strings.TrimSuffix(strings.ToLower(at.Host), ":443")
 }
 
-func alertName(kind Kind) string {
+func alertName(kind MessageKind) string {
 	switch kind {
 	case Expiry:
 		return alertExpiry

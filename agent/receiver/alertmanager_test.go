@@ -164,7 +164,7 @@ func TestRefreshSendsOpenAlertsInOneRequest(t *testing.T) {
 // No later message is sure to end these alerts.
 func TestExpiryAndTestAlertsEndByThemselves(t *testing.T) {
 	t.Parallel()
-	for _, kind := range []receiver.Kind{receiver.Expiry, receiver.Test} {
+	for _, kind := range []receiver.MessageKind{receiver.Expiry, receiver.Test} {
 		to, fake := withFake(t, config.ReceiverAlertmanager)
 		m := locked()
 		m.Kind = kind
@@ -264,7 +264,7 @@ func TestAlertHasHostAsServerLabel(t *testing.T) {
 		"https://not a host":           "",
 		"":                             "",
 	} {
-		for _, kind := range []receiver.Kind{receiver.Trouble, receiver.Reminder, receiver.Resolved, receiver.Expiry, receiver.Roles} {
+		for _, kind := range []receiver.MessageKind{receiver.Trouble, receiver.Reminder, receiver.Resolved, receiver.Expiry, receiver.Roles} {
 			m := locked()
 			m.Kind = kind
 			m.ServerURL = serverURL

@@ -24,9 +24,9 @@ type fact struct {
 // labelDescription is the label of the integration's description.
 const labelDescription = "Description"
 
-// fieldName converts the label to a field name. The description gets the name "integration_description", because Alertmanager alerts
+// labelAsFieldName converts the label to a field name. The description gets the name "integration_description", because Alertmanager alerts
 // already use "description" for the message's text.
-func (f fact) fieldName() string {
+func (f fact) labelAsFieldName() string {
 	if f.label == labelDescription {
 		return "integration_description"
 	}
@@ -59,10 +59,10 @@ func (m Message) expiryLabel() string {
 
 // expiryText returns the password's expiry, or "" if it has none that people should see.
 func (m Message) expiryText() string {
-	if m.Expiry == nil || m.ExpiryMisleads {
+	if m.Expiry == nil || m.HideExpiry {
 		return ""
 	}
-	return displayTime(*m.Expiry) + account.OrEarlier(m.ExpiryAssumed)
+	return displayTime(*m.Expiry) + account.OrEarlier(m.ExpiryFromAssumedAge)
 }
 
 func (m Message) severityText() string {
@@ -169,7 +169,7 @@ func (m Message) command() (label, command string) {
 func (m Message) details() map[string]string {
 	details := map[string]string{}
 	for _, fact := range m.facts() {
-		details[fact.fieldName()] = fact.value
+		details[fact.labelAsFieldName()] = fact.value
 	}
 	if _, command := m.command(); m.RepairCommand != "" {
 		details["action"] = command

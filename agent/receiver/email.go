@@ -36,15 +36,15 @@ type email struct {
 	server smtpServer
 	client *http.Client // fetches OAuth tokens from token_url
 
-	mu                sync.Mutex                 // held during a delivery
-	partialDeliveries map[string]partialDelivery // by message ID, for messages that reached only some recipients
+	mu                sync.Mutex                     // held during a delivery
+	partialDeliveries map[string]deliveredRecipients // by message ID, for messages that reached only some recipients
 	refusedPassword   secret.Value
 	refusedAt         time.Time
 	refusedAdvice     string
 }
 
-// partialDelivery records which recipients have a message, so that a retry goes only to the others.
-type partialDelivery struct {
+// deliveredRecipients records which recipients have a message, so that a retry goes only to the others.
+type deliveredRecipients struct {
 	firstDeliveredAt time.Time // when the first recipient got the message
 	deliveredTo      []string
 }
@@ -55,7 +55,7 @@ func newEmail(cfg config.Receiver, client *http.Client) (Receiver, error) {
 		return nil, errors.New("from is not an e-mail address: correct it")
 	}
 
-	e := &email{cfg: cfg, from: from, server: newSMTPServer(cfg), client: client, partialDeliveries: map[string]partialDelivery{}}
+	e := &email{cfg: cfg, from: from, server: newSMTPServer(cfg), client: client, partialDeliveries: map[string]deliveredRecipients{}}
 	for _, text := range cfg.To {
 		to, err := mail.ParseAddress(text)
 		if err != nil {
@@ -121,7 +121,7 @@ func (e *email) deliver(ctx context.Context, m envelope) (reached []string, refu
 			e.refusedAt = clock.Monotonic()
 			e.refusedAdvice = reply.advice()
 		}
-		return nil, nil, reply.refusal()
+		return nil, nil, reply.toRefusedError()
 	}
 	return reached, refused, err
 }
@@ -129,7 +129,7 @@ func (e *email) deliver(ctx context.Context, m envelope) (reached []string, refu
 func (e *email) sendToRemaining(ctx context.Context, m Message) error {
 	// Delete the records of other messages after a day. A message that a newer one has replaced is never retried, so its record would
 	// otherwise stay forever.
-	maps.DeleteFunc(e.partialDeliveries, func(id string, p partialDelivery) bool {
+	maps.DeleteFunc(e.partialDeliveries, func(id string, p deliveredRecipients) bool {
 		return id != m.ID && time.Since(p.firstDeliveredAt) > account.Day
 	})
 	done := e.partialDeliveries[m.ID]
@@ -156,7 +156,7 @@ func (e *email) sendToRemaining(ctx context.Context, m Message) error {
 }
 
 // credential returns a new token, the password, or the zero value if the receiver has no login.
-func (e *email) credential(ctx context.Context) (login credential, err error) {
+func (e *email) credential(ctx context.Context) (login smtpCredential, err error) {
 	switch {
 	case e.cfg.TokenURL != "":
 		login.token, err = fetchToken(ctx, e.client, e.cfg)

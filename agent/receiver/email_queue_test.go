@@ -25,7 +25,7 @@ func twelve(state account.State, severity account.Severity) *estate.Snapshot {
 		name := fmt.Sprintf("gl%02d", i)
 		mount.Statuses = append(mount.Statuses, estate.Status{
 			Mount: "m", Name: name, State: state, Severity: severity, ServerURL: "https://pod.example.com",
-			Username: "API_" + name, Message: "A diagnosis.", Action: "vault write -f m/check/" + name,
+			Username: "API_" + name, Message: "A diagnosis.", RepairCommand: "vault write -f m/check/" + name,
 		})
 	}
 	return &estate.Snapshot{Mounts: []estate.Mount{mount}}

@@ -53,4 +53,4 @@ const (
 )
 
 // Kinds lists every kind.
-func Kinds() []Kind { return []Kind{Trouble, Reminder, Expiry, Resolved, Roles, Test} }
+func Kinds() []MessageKind { return []MessageKind{Trouble, Reminder, Expiry, Resolved, Roles, Test} }

@@ -7,23 +7,23 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// Kind is the type of a message.
-type Kind string
+// MessageKind is the type of a message.
+type MessageKind string
 
 // The kinds of messages.
 const (
 	// Trouble announces a new or changed problem.
-	Trouble Kind = "trouble"
+	Trouble MessageKind = "trouble"
 	// Reminder repeats an open problem after the repeat interval.
-	Reminder Kind = "reminder"
+	Reminder MessageKind = "reminder"
 	// Expiry warns that a password expires within 30, 14, 7, 3 or 1 days.
-	Expiry Kind = "expiry"
+	Expiry MessageKind = "expiry"
 	// Resolved ends the alert about a problem. Message.CloseReason says whether the problem itself is over.
-	Resolved Kind = "resolved"
+	Resolved MessageKind = "resolved"
 	// Roles announces that a user's roles in Oracle have changed. It is sent once and never resolved.
-	Roles Kind = "roles"
+	Roles MessageKind = "roles"
 	// Test checks that messages arrive.
-	Test Kind = "test"
+	Test MessageKind = "test"
 )
 
 // CloseReason says why a Resolved message ends an alert although the problem is not known to be over. People see it instead of "resolved".
@@ -47,7 +47,7 @@ type Message struct {
 	ID            string           `json:"id"`               // stays the same when a delivery is retried
 	ProblemKey    string           `json:"key"`              // identifies the problem across its announcement, reminders and end
 	Thread        string           `json:"thread,omitempty"` // ID of the first message about the problem; empty in that message
-	Kind          Kind             `json:"kind"`
+	Kind          MessageKind      `json:"kind"`
 	Severity      account.Severity `json:"severity"`
 	Title         string           `json:"title"`            // one line, such as "gl-prod: locked"
 	Text          string           `json:"text"`             // the problem and the next step
@@ -69,21 +69,21 @@ type Message struct {
 	GroupMembers []GroupMember `json:"members,omitempty"`      // the first MaxMembers members of a group
 	MemberCount  int           `json:"member_count,omitempty"` // the full size of the group
 
-	Expiry         *time.Time `json:"expiry,omitempty"`          // when the password expires
-	ExpiryMisleads bool       `json:"expiry_misleads,omitempty"` // the password does not stop working at Expiry, so people are not shown it
-	ExpiryAssumed  bool       `json:"expiry_assumed,omitempty"`  // the password's age is assumed, so it may expire before Expiry
-	Link           string     `json:"link,omitempty"`            // URL of the status page; empty without external_url
+	Expiry               *time.Time `json:"expiry,omitempty"`          // when the password expires
+	HideExpiry           bool       `json:"expiry_misleads,omitempty"` // the password does not stop working at Expiry, so people are not shown it
+	ExpiryFromAssumedAge bool       `json:"expiry_assumed,omitempty"`  // the password's age is assumed, so it may expire before Expiry
+	Link                 string     `json:"link,omitempty"`            // URL of the status page; empty without external_url
 
 	// ReplacedAlert is the kind and severity of the alert that the message ends or replaces. It is zero if there is no such alert, or if
 	// its kind and severity are unknown.
-	ReplacedAlert AlertClass `json:"was,omitzero"`
+	ReplacedAlert AlertKindAndSeverity `json:"was,omitzero"`
 	// CloseReason is empty in a Resolved message only if the problem is known to be over.
 	CloseReason CloseReason `json:"outcome,omitempty"`
 }
 
-// AlertClass distinguishes the alerts in Alertmanager and PagerDuty that have the same Message.ProblemKey.
-type AlertClass struct {
-	Kind     Kind             `json:"kind"` // Trouble or Expiry
+// AlertKindAndSeverity distinguishes the alerts in Alertmanager and PagerDuty that have the same Message.ProblemKey.
+type AlertKindAndSeverity struct {
+	Kind     MessageKind      `json:"kind"` // Trouble or Expiry
 	Severity account.Severity `json:"severity"`
 }
 

@@ -30,7 +30,7 @@ func fetchToken(ctx context.Context, client *http.Client, cfg config.Receiver) (
 		TokenURL:     cfg.TokenURL,
 		ClientID:     cfg.ClientID,
 		ClientSecret: clientSecret.Reveal(),
-		Scopes:       []string{cfg.Scope},
+		Scopes:       []string{cfg.OAuthScope},
 		AuthStyle:    oauth2.AuthStyleInParams, // otherwise the library sends a refused secret a second time
 	}
 	ctx, explain := withHandshakeTrace(ctx)

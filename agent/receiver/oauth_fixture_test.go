@@ -88,7 +88,7 @@ func (m *tenant) receiver(changes ...func(*config.Receiver)) receiver.Receiver {
 		cfg.TokenURL = "https://localhost" + tenantPath
 		cfg.ClientID = clientID
 		cfg.ClientSecretFile = file(m.t, clientSecret+"\n")
-		cfg.Scope = mailScope
+		cfg.OAuthScope = mailScope
 		for _, change := range changes {
 			change(cfg)
 		}

@@ -75,9 +75,9 @@ func TestOAuthSaysWhichSettingIsWrong(t *testing.T) {
 		"an expired secret": {withSecret(expiredSecret), "secret has expired (401 invalid_client AADSTS7000222): create a new one", 0},
 		"another client":    {func(cfg *config.Receiver) { cfg.ClientID = "x" }, "AADSTS700016): check the tenant in token_url, client_id", 0},
 		"another tenant":    {func(cfg *config.Receiver) { cfg.TokenURL += "s" }, "AADSTS90002): check the tenant in token_url", 0},
-		"an invalid scope":  {func(cfg *config.Receiver) { cfg.Scope = "SMTP.Send" }, "correct scope", 0},
+		"an invalid scope":  {func(cfg *config.Receiver) { cfg.OAuthScope = "SMTP.Send" }, "correct scope", 0},
 		"the scope of Graph": {
-			func(cfg *config.Receiver) { cfg.Scope = graphScope }, "(535 5.7.3 Authentication unsuccessful): check scope", 1,
+			func(cfg *config.Receiver) { cfg.OAuthScope = graphScope }, "(535 5.7.3 Authentication unsuccessful): check scope", 1,
 		},
 		"another mailbox": {func(cfg *config.Receiver) { cfg.Username = "cfo@example.com" }, "username is the address of the mailbox", 1},
 	} {

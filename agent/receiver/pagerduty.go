@@ -48,15 +48,15 @@ type pagerDuty struct{ *httpReceiver }
 // ignores a resolve event for an alert that is not open.
 func (p pagerDuty) Send(ctx context.Context, m Message) error {
 	if m.Kind == Resolved {
-		return p.resolve(ctx, m, alertKey(m.ProblemKey, AlertClass{Trouble, account.SeverityCritical}),
-			alertKey(m.ProblemKey, AlertClass{Expiry, account.SeverityCritical}), alertKey(m.ProblemKey, AlertClass{Trouble, account.SeverityWarning}))
+		return p.resolve(ctx, m, alertKey(m.ProblemKey, AlertKindAndSeverity{Trouble, account.SeverityCritical}),
+			alertKey(m.ProblemKey, AlertKindAndSeverity{Expiry, account.SeverityCritical}), alertKey(m.ProblemKey, AlertKindAndSeverity{Trouble, account.SeverityWarning}))
 	}
 
-	own := alertKey(m.ProblemKey, AlertClass{m.Kind, m.Severity})
+	own := alertKey(m.ProblemKey, AlertKindAndSeverity{m.Kind, m.Severity})
 	if err := p.sendEvent(ctx, m, own); err != nil {
 		return err
 	}
-	if replaced := alertKey(m.ProblemKey, m.ReplacedAlert); m.ReplacedAlert != (AlertClass{}) && replaced != own {
+	if replaced := alertKey(m.ProblemKey, m.ReplacedAlert); m.ReplacedAlert != (AlertKindAndSeverity{}) && replaced != own {
 		return p.resolve(ctx, m, replaced)
 	}
 	return nil
@@ -77,7 +77,7 @@ func (p pagerDuty) sendEvent(ctx context.Context, m Message, alert string) error
 }
 
 // alertKey returns the dedup_key of the alert for a problem's messages of the given class.
-func alertKey(problem string, class AlertClass) string {
+func alertKey(problem string, class AlertKindAndSeverity) string {
 	switch {
 	case class.Kind == Roles, class.Kind == Test: // no suffix is needed, because these messages have problem keys of their own
 	case class.Severity != account.SeverityCritical:

@@ -59,7 +59,7 @@ func (c limitedConn) Read(p []byte) (int, error) { return c.reader.Read(p) }
 // deliver sends one message. It returns the recipients for whom the server accepted the message, and the server's replies for the refused
 // recipients. After an error both lists are empty. The error is a *replyError if the server refused a step. If m has no content, deliver
 // ends the session before DATA, and returns the recipients that the server accepted.
-func (s smtpServer) deliver(ctx context.Context, login credential, m envelope) (reached []string, refused []*replyError, err error) {
+func (s smtpServer) deliver(ctx context.Context, login smtpCredential, m envelope) (reached []string, refused []*replyError, err error) {
 	conn, err := s.dial(ctx, "tcp", s.address)
 	if err != nil {
 		return nil, nil, transportError(err)
@@ -67,7 +67,7 @@ func (s smtpServer) deliver(ctx context.Context, login credential, m envelope) (
 	defer func() { _ = conn.Close() }()
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })() // interrupts the step that is waiting
 
-	d := &smtpSession{smtpServer: s, credential: login}
+	d := &smtpSession{smtpServer: s, smtpCredential: login}
 	if err := d.open(ctx, limitedConn{conn, io.LimitReader(conn, maxReplyBytes)}); err != nil {
 		return nil, nil, d.explain(ctx, err)
 	}
@@ -82,7 +82,7 @@ func (s smtpServer) deliver(ctx context.Context, login credential, m envelope) (
 // smtpSession is one connection to the mail server.
 type smtpSession struct {
 	smtpServer
-	credential
+	smtpCredential
 	client *smtp.Client
 	step   smtpStep // the step in progress
 }

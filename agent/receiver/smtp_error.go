@@ -47,8 +47,8 @@ func (e *replyError) codeAndText() string {
 // permanent, including an unexpected 2xx or 3xx.
 func (e *replyError) permanent() bool { return e.code/100 != 4 && !e.tokenExpired() }
 
-// refusal returns the reply as a *RefusedError with advice.
-func (e *replyError) refusal() *RefusedError {
+// toRefusedError returns the reply as a *RefusedError with advice.
+func (e *replyError) toRefusedError() *RefusedError {
 	return &RefusedError{Permanent: e.permanent(), text: e.Error() + ": " + e.advice()}
 }
 

@@ -10,8 +10,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// credential is the secret with which username logs in to a mail server. At most one field is set, and none if there is no login.
-type credential struct {
+// smtpCredential is the secret with which username logs in to a mail server. At most one field is set, and none if there is no login.
+type smtpCredential struct {
 	password secret.Value
 	token    secret.Value // an access token of OAuth
 }

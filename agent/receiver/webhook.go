@@ -11,7 +11,7 @@ import (
 )
 
 // eventType returns the CloudEvents type for kind. State changes share a prefix, so that consumers can filter for them.
-func eventType(kind Kind) string {
+func eventType(kind MessageKind) string {
 	switch kind {
 	case Trouble:
 		return "com.oracle-financials.state-change.trouble"
@@ -43,7 +43,7 @@ type cloudEvent struct {
 
 // eventData is the data of an event. Its field names match those of the engine's status.
 type eventData struct {
-	Kind          Kind          `json:"kind"`
+	Kind          MessageKind   `json:"kind"`
 	ProblemKey    string        `json:"key"`
 	Severity      string        `json:"severity"`
 	Title         string        `json:"title"`

@@ -30,8 +30,8 @@ type cliToken struct {
 	badConfig bool   // ~/.vault is invalid, so it is unknown whether it names a token helper
 }
 
-// tokenMethod returns the method that uses the token of the vault or bao command.
-func tokenMethod(openBao bool) (method, error) {
+// cliTokenMethod returns the method that uses the token of the vault or bao command.
+func cliTokenMethod(openBao bool) (method, error) {
 	find := vaultCLITokenSource
 	command := "vault"
 	variable := api.EnvVaultToken

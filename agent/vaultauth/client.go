@@ -34,7 +34,7 @@ const (
 func newClient(cfg config.Vault, openBao bool, wrap func(http.RoundTripper) http.RoundTripper) (client *api.Client, closeIdle func(), err error) {
 	settings := api.DefaultConfig()
 	if settings.Error != nil {
-		return nil, nil, fmt.Errorf("read Vault's environment variables: %w", withoutAddress(settings.Error, "VAULT_PROXY_ADDR or VAULT_HTTP_PROXY"))
+		return nil, nil, fmt.Errorf("read Vault's environment variables: %w", redactURLError(settings.Error, "VAULT_PROXY_ADDR or VAULT_HTTP_PROXY"))
 	}
 
 	transport, ok := settings.HttpClient.Transport.(*http.Transport)
@@ -75,7 +75,7 @@ func newClient(cfg config.Vault, openBao bool, wrap func(http.RoundTripper) http
 
 	client, err = api.NewClient(settings)
 	if err != nil {
-		return nil, nil, fmt.Errorf("create the Vault client: %w", withoutAddress(err, addressVariables))
+		return nil, nil, fmt.Errorf("create the Vault client: %w", redactURLError(err, addressVariables))
 	}
 
 	// Wrap the transport last, because api.NewClient requires an *http.Transport.
@@ -88,9 +88,9 @@ func newClient(cfg config.Vault, openBao bool, wrap func(http.RoundTripper) http
 	return client, settings.HttpClient.CloseIdleConnections, nil
 }
 
-// withoutAddress replaces an error of url.Parse, which quotes the address and any password in it, with an error that names only the
+// redactURLError replaces an error of url.Parse, which quotes the address and any password in it, with an error that names only the
 // environment variables that can hold the address. It returns other errors unchanged.
-func withoutAddress(err error, variables string) error {
+func redactURLError(err error, variables string) error {
 	if _, ok := errors.AsType[*url.Error](err); ok {
 		return fmt.Errorf("%s is not a valid URL: %s", variables, netproxy.EncodingAdvice)
 	}

@@ -38,7 +38,7 @@ type TokenFacts struct {
 }
 
 func (f TokenFacts) token(now time.Time) (token, method) {
-	held := token{value: secret.New("hvs.some"), renewable: f.Renewable, lifetime: f.Lifetime}
+	held := token{value: secret.New("hvs.some"), renewable: f.Renewable, initialTTLSeconds: f.Lifetime}
 	if f.Left != 0 {
 		held.expiry, held.expires = now.Add(f.Left), true
 	}

@@ -86,7 +86,7 @@ func MayBeAuditFailure(err error) bool {
 	if !errors.As(err, &response) || response.StatusCode != http.StatusInternalServerError {
 		return false
 	}
-	message := strings.ToLower(ResponseText(response))
+	message := strings.ToLower(ErrorResponseText(response))
 	return message == "internal error" || strings.Contains(message, "failed to audit")
 }
 
@@ -109,7 +109,7 @@ func serverFailure(err error) *Failure {
 
 	return &Failure{
 		Reason: Unreachable,
-		Text:   "Vault returned 500" + messageSuffix(ResponseText(response)) + ": " + advice,
+		Text:   "Vault returned 500" + messageSuffix(ErrorResponseText(response)) + ": " + advice,
 		cause:  err,
 	}
 }
@@ -117,7 +117,7 @@ func serverFailure(err error) *Failure {
 // isBareDenial reports whether the response is a 403 that says only "permission denied". Vault answers an AppRole login that way if the
 // role is locked or the auth method is not mounted. In both cases Vault has not checked the secret ID.
 func isBareDenial(response *api.ResponseError) bool {
-	return response != nil && response.StatusCode == http.StatusForbidden && ResponseText(response) == "permission denied"
+	return response != nil && response.StatusCode == http.StatusForbidden && ErrorResponseText(response) == "permission denied"
 }
 
 // countsToLockout reports whether Vault counts the failure towards locking an AppRole role. Vault does not count a failure to unwrap
@@ -125,7 +125,7 @@ func isBareDenial(response *api.ResponseError) bool {
 func countsToLockout(failure *Failure) bool {
 	var response *api.ResponseError
 	return failure.Reason == Refused && errors.As(failure.cause, &response) && strings.HasSuffix(response.URL, "/login") &&
-		!isBareDenial(response) && !strings.Contains(ResponseText(response), "CIDR restrictions")
+		!isBareDenial(response) && !strings.Contains(ErrorResponseText(response), "CIDR restrictions")
 }
 
 // isTransport reports whether err means that no complete response arrived.
@@ -141,7 +141,7 @@ const NotVaultText = "the server that responded is not Vault: check vault.addres
 
 // outageFromResponse returns a Failure if an error response shows that Vault is unavailable, and nil otherwise.
 func outageFromResponse(response *api.ResponseError) *Failure {
-	message := ResponseText(response)
+	message := ErrorResponseText(response)
 	cause := client.OutageCause(response)
 	fail := func(reason Reason, format string, values ...any) *Failure {
 		return &Failure{Reason: reason, Text: fmt.Sprintf(format, values...), cause: response}
@@ -211,12 +211,12 @@ const maxMessageBytes = 400
 // maxRefusalBytes limits the quoted error text of a request that the engine refused.
 const maxRefusalBytes = 2000
 
-// ResponseText returns the messages of an error response as one line. It returns "" for a body that is not JSON, such as a proxy's page.
-func ResponseText(response *api.ResponseError) string { return oneLine(messagesOf(response)) }
+// ErrorResponseText returns the messages of an error response as one line. It returns "" for a body that is not JSON, such as a proxy's page.
+func ErrorResponseText(response *api.ResponseError) string { return oneLine(messagesOf(response)) }
 
-// LongResponseText returns the messages of an error response as one line of up to maxRefusalBytes. That is more than ResponseText allows,
+// LongErrorResponseText returns the messages of an error response as one line of up to maxRefusalBytes. That is more than ErrorResponseText allows,
 // to leave room for the engine's advice, which may concern several users.
-func LongResponseText(response *api.ResponseError) string {
+func LongErrorResponseText(response *api.ResponseError) string {
 	return truncatedLine(messagesOf(response), maxRefusalBytes)
 }
 

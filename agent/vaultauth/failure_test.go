@@ -135,7 +135,7 @@ func TestLongRefusalHasNoPartOfACommand(t *testing.T) {
 	const advice = "write the whole list, as in "
 	command := "`vault patch m/signers/fin allowed_usernames=" + strings.Repeat("integration.user@example.com,", 99) + "new`"
 
-	got := vaultauth.LongResponseText(&api.ResponseError{Errors: []string{advice + command}})
+	got := vaultauth.LongErrorResponseText(&api.ResponseError{Errors: []string{advice + command}})
 
 	if want := advice + "…"; got != want {
 		t.Errorf("got %q, want %q", got, want)

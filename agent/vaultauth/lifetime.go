@@ -57,7 +57,7 @@ func (t token) afterRenewal(now time.Time, seconds int) token {
 	if seconds > 0 {
 		t.expiry = now.Add(time.Duration(seconds) * time.Second)
 	}
-	if float64(seconds) < minRenewalRatio*float64(t.lifetime) {
+	if float64(seconds) < minRenewalRatio*float64(t.initialTTLSeconds) {
 		t.renewable = false
 	}
 	return t

@@ -33,7 +33,7 @@ func newMethod(auth config.Auth, openBao bool) (method, error) {
 	mount := strings.Trim(cmp.Or(auth.Mount, string(auth.Method)), "/")
 	switch auth.Method {
 	case config.MethodToken:
-		return tokenMethod(openBao)
+		return cliTokenMethod(openBao)
 	case config.MethodTokenFile:
 		return method{
 			AuthMethod:        &tokenLogin{file: auth.TokenFile},

@@ -86,7 +86,7 @@ func readOpenBaoEnvironment(settings *api.Config, transport *http.Transport) (er
 	if text := cmp.Or(os.Getenv("BAO_PROXY_ADDR"), os.Getenv("BAO_HTTP_PROXY")); text != "" {
 		proxy, err := url.Parse(text)
 		if err != nil {
-			return withoutAddress(err, "BAO_PROXY_ADDR or BAO_HTTP_PROXY")
+			return redactURLError(err, "BAO_PROXY_ADDR or BAO_HTTP_PROXY")
 		}
 		transport.Proxy = http.ProxyURL(proxy)
 	}

@@ -41,11 +41,11 @@ type Session struct {
 
 // token is a Vault token with its lifetime.
 type token struct {
-	value     secret.Value // zero if a Vault Agent or Vault Proxy adds its own token
-	renewable bool
-	lifetime  int // TTL in seconds at the login, or 0 if unlimited or unknown
-	expiry    time.Time
-	expires   bool
+	value             secret.Value // zero if a Vault Agent or Vault Proxy adds its own token
+	renewable         bool
+	initialTTLSeconds int // TTL in seconds at the login, or 0 if unlimited or unknown
+	expiry            time.Time
+	expires           bool
 }
 
 var errNoLogin = &Failure{Reason: Unready, Text: "the agent has not logged in to Vault yet: wait, or check its log"}
@@ -165,11 +165,11 @@ func (s *Session) Login(ctx context.Context) error {
 	}
 
 	current := &token{
-		value:     secret.New(response.Auth.ClientToken),
-		renewable: response.Auth.Renewable,
-		lifetime:  response.Auth.LeaseDuration,
+		value:             secret.New(response.Auth.ClientToken),
+		renewable:         response.Auth.Renewable,
+		initialTTLSeconds: response.Auth.LeaseDuration,
 	}
-	current.expiry, current.expires = expiryAfter(now, current.lifetime)
+	current.expiry, current.expires = expiryAfter(now, current.initialTTLSeconds)
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -230,7 +230,7 @@ func (s *Session) toFailure(err error) *Failure {
 	message := oneLine(err.Error())
 	var response *api.ResponseError
 	if errors.As(err, &response) {
-		message = strings.TrimSpace(fmt.Sprintf("%d %s", response.StatusCode, ResponseText(response)))
+		message = strings.TrimSpace(fmt.Sprintf("%d %s", response.StatusCode, ErrorResponseText(response)))
 	}
 
 	refused := "Vault rejected the login with the method " + string(s.method.name)

@@ -90,7 +90,7 @@ func lookUp(ctx context.Context, client *api.Client, token secret.Value) (tokenI
 // tokenGone reports whether err says that the token has expired or was revoked. Vault 1.11 and later say so in the text of a 403.
 func tokenGone(err error) bool {
 	response, denied := asForbiddenResponse(err)
-	return denied && (strings.Contains(ResponseText(response), "invalid token") || strings.Contains(ResponseText(response), "bad token"))
+	return denied && (strings.Contains(ErrorResponseText(response), "invalid token") || strings.Contains(ErrorResponseText(response), "bad token"))
 }
 
 // lookupDenied reports whether err is a 403 other than "invalid token" or "bad token". The token may then merely lack a permission.

@@ -25,11 +25,11 @@ const (
 // without any pause until shortly before the token expires.
 type tokenWatcher struct {
 	*Session
-	nextAction   tokenAction
-	timer        *time.Timer // fires when nextAction is due
-	failures     int         // consecutive renewals that Vault did not answer
-	lastLookup   time.Time   // time of the last lookup after a 403
-	denialLogged bool        // a 403 caused by a missing permission has been logged
+	nextAction         tokenAction
+	timer              *time.Timer // fires when nextAction is due
+	unansweredRenewals int         // consecutive renewals that Vault did not answer
+	lastLookupAfter403 time.Time   // time of the last lookup after a 403
+	denialLogged       bool        // a 403 caused by a missing permission has been logged
 }
 
 // keepTokenRenewed keeps the Vault token renewed for as long as possible. It returns the reason why the session must stop using the token.
@@ -106,19 +106,19 @@ func (w *tokenWatcher) renew(ctx context.Context) tokenEndReason {
 
 	switch {
 	case outage != nil:
-		w.failures++
+		w.unansweredRenewals++
 		isServerFailure := AsOutage(err) == nil
-		if w.failures == 1 && isServerFailure {
+		if w.unansweredRenewals == 1 && isServerFailure {
 			w.log.Warn("failed to renew the Vault token; will retry", "error", outage.Text)
 		}
-		w.timer.Reset(min(backoff(Unreachable, w.failures, randomFraction()), current.expiry.Sub(now)))
+		w.timer.Reset(min(backoff(Unreachable, w.unansweredRenewals, randomFraction()), current.expiry.Sub(now)))
 		return ""
 	case tokenGone(err):
 		return endRevoked
 	case err != nil || response == nil || response.Auth == nil: // Vault refuses the renewal
 		current.renewable = false
 	default:
-		w.failures = 0
+		w.unansweredRenewals = 0
 		current = current.afterRenewal(now, response.Auth.LeaseDuration)
 	}
 
@@ -162,11 +162,11 @@ func (w *tokenWatcher) handleDenial(ctx context.Context) tokenEndReason {
 	}
 
 	now := clock.Monotonic()
-	if !w.lastLookup.IsZero() && now.Sub(w.lastLookup) < minLookupInterval {
+	if !w.lastLookupAfter403.IsZero() && now.Sub(w.lastLookupAfter403) < minLookupInterval {
 		return ""
 	}
 
-	w.lastLookup = now
+	w.lastLookupAfter403 = now
 	found, err := lookUp(ctx, w.authClient, w.currentToken().value)
 	switch {
 	case tokenGone(err):

@@ -170,16 +170,16 @@ func TestReportKeepsEngineFields(t *testing.T) {
 	ends := time.Date(2027, 3, 31, 0, 0, 0, 0, time.UTC)
 	snapshot := estate.Snapshot{Taken: time.Date(2026, 11, 23, 9, 0, 0, 5, time.FixedZone("CET", 3600)), Mounts: []estate.Mount{
 		{
-			Path: "team/m", Revision: "r-1", Version: "v1", Up: true, SweepFault: "denied", Sweep: lag,
-			Generated: time.Date(2026, 11, 23, 7, 59, 59, 0, time.UTC), Counts: map[account.State]int{"ok": 1},
+			Path: "team/m", Revision: "r-1", Version: "v1", Up: true, SweepStartFault: "denied", Sweep: lag,
+			ReportGeneratedAt: time.Date(2026, 11, 23, 7, 59, 59, 0, time.UTC), Counts: map[account.State]int{"ok": 1},
 			Statuses: []estate.Status{
 				{Name: "a", Raw: []byte(`{"name": "a", "state": "ok", "of_a_newer_engine": {"x": [1.50]}, "mount": "another's"}`)},
 				{Name: "b\"<", Raw: []byte(`{}`)},
 				{Name: "c", Expiry: &expiry, Raw: []byte(`{"days_until_expiry": 9}`)}, // Raw is three days old
 			},
-			Directories: []estate.Directory{{Name: "idm", State: account.DirectoryHeld, Raw: []byte(`{"type": "fusion"}`)}},
-			Signers:     []estate.Signer{{Name: "fin", State: account.SignerOK, Raw: []byte(`{"state": "ok"}`)}},
-			Access:      map[account.AccessKind]int{account.AccessBoth: 3}, PasswordLoginDeadline: &ends,
+			Directories:              []estate.Directory{{Name: "idm", State: account.DirectoryHeld, Raw: []byte(`{"type": "fusion"}`)}},
+			Signers:                  []estate.Signer{{Name: "fin", State: account.SignerOK, Raw: []byte(`{"state": "ok"}`)}},
+			IntegrationCountByAccess: map[account.AccessKind]int{account.AccessBoth: 3}, PasswordLoginDeadline: &ends,
 		},
 		{Path: "n", ReadFault: "sealed"},
 	}}

@@ -27,16 +27,16 @@ type reportHead struct {
 
 // reportedMount is one mount in the report. Unknown values are omitted.
 type reportedMount struct {
-	Mount          string                `json:"mount"`
-	Up             bool                  `json:"up"`
-	Fault          string                `json:"fault,omitempty"`
-	SweepFault     string                `json:"sweep_fault,omitempty"`
-	ReportRevision string                `json:"revision,omitempty"`
-	Version        string                `json:"version,omitempty"`
-	Generated      *time.Time            `json:"generated_time,omitempty"` // time of the last report, by the engine's clock
-	Sweep          *estate.Sweep         `json:"sweep,omitempty"`
-	Counts         map[account.State]int `json:"counts,omitempty"`
-	Directories    []row                 `json:"directories"`
+	Mount           string                `json:"mount"`
+	Up              bool                  `json:"up"`
+	Fault           string                `json:"fault,omitempty"`
+	SweepStartFault string                `json:"sweep_fault,omitempty"`
+	ReportRevision  string                `json:"revision,omitempty"`
+	Version         string                `json:"version,omitempty"`
+	Generated       *time.Time            `json:"generated_time,omitempty"` // time of the last report, by the engine's clock
+	Sweep           *estate.Sweep         `json:"sweep,omitempty"`
+	Counts          map[account.State]int `json:"counts,omitempty"`
+	Directories     []row                 `json:"directories"`
 
 	Signers               []row                      `json:"signers"`
 	Access                map[account.AccessKind]int `json:"access,omitempty"` // number of integrations that use a password, a token or both
@@ -106,17 +106,17 @@ func newReportedMount(mount estate.Mount, now time.Time) (reportedMount, error) 
 		Mount:                 mount.Path,
 		Up:                    mount.Up,
 		Fault:                 mount.ReadFault,
-		SweepFault:            mount.SweepFault,
+		SweepStartFault:       mount.SweepStartFault,
 		Directories:           []row{},
 		Signers:               []row{},
 		ReportRevision:        mount.Revision,
 		Version:               mount.Version,
 		Counts:                mount.Counts,
-		Access:                mount.Access,
+		Access:                mount.IntegrationCountByAccess,
 		PasswordLoginDeadline: mount.PasswordLoginDeadline,
 	}
 	if mount.Revision != "" { // the mount has been read
-		m.Generated = &mount.Generated
+		m.Generated = &mount.ReportGeneratedAt
 		m.Sweep = &mount.Sweep
 	}
 

@@ -86,7 +86,7 @@ func ServeStreams(
 		},
 	}
 	if ownLogins && webConfigFile != "" {
-		skipUserCheck(ctx, server)
+		disableBasicAuth(ctx, server)
 	}
 
 	return serve(ctx, listener, webConfigFile, server, streamShutdownTimeout, log)

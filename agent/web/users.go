@@ -66,18 +66,18 @@ func (u *Users) Verify(ctx context.Context, name, password string) (hash string,
 	return hash, true
 }
 
-// skipUserCheck makes server pass requests to its handler whatever their login. The rest of the web config file still applies.
+// disableBasicAuth makes server pass requests to its handler whatever their login. The rest of the web config file still applies.
 //
 // The exporter toolkit has no such option. It wraps server.Handler just before it serves, so BaseContext is the first hook that can reach the
 // wrapper. For each request, the wrapper gets an empty request without a login, so that it applies the rate limit and sets the configured
 // headers. Its 401 is then discarded, and the original handler gets the real request.
-func skipUserCheck(ctx context.Context, server *http.Server) {
+func disableBasicAuth(ctx context.Context, server *http.Server) {
 	handler := server.Handler
 	server.Handler = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.Header().Set(challengeHeader, "Basic") })
 	server.BaseContext = func(net.Listener) context.Context {
 		toolkit := server.Handler
 		server.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			toolkit.ServeHTTP(challengeFilter{w}, &http.Request{})
+			toolkit.ServeHTTP(challengeDiscardingWriter{w}, &http.Request{})
 			if w.Header().Get(challengeHeader) != "" {
 				w.Header().Del(challengeHeader)
 				handler.ServeHTTP(w, r)
@@ -89,25 +89,25 @@ func skipUserCheck(ctx context.Context, server *http.Server) {
 
 const challengeHeader = "WWW-Authenticate"
 
-// A challengeFilter is a ResponseWriter that ignores everything after a WWW-Authenticate header has been set.
-type challengeFilter struct{ w http.ResponseWriter }
+// A challengeDiscardingWriter is a ResponseWriter that ignores everything after a WWW-Authenticate header has been set.
+type challengeDiscardingWriter struct{ w http.ResponseWriter }
 
-func (f challengeFilter) challenged() bool { return f.w.Header().Get(challengeHeader) != "" }
+func (f challengeDiscardingWriter) challenged() bool { return f.w.Header().Get(challengeHeader) != "" }
 
-func (f challengeFilter) Header() http.Header {
+func (f challengeDiscardingWriter) Header() http.Header {
 	if f.challenged() {
 		return http.Header{}
 	}
 	return f.w.Header()
 }
 
-func (f challengeFilter) WriteHeader(status int) {
+func (f challengeDiscardingWriter) WriteHeader(status int) {
 	if !f.challenged() {
 		f.w.WriteHeader(status)
 	}
 }
 
-func (f challengeFilter) Write(p []byte) (int, error) {
+func (f challengeDiscardingWriter) Write(p []byte) (int, error) {
 	if f.challenged() {
 		return len(p), nil
 	}

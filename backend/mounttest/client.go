@@ -171,17 +171,17 @@ func (c *Client) LookUp(ctx context.Context, directory oracle.Directory, usernam
 	return call.LookUp
 }
 
-// LookUpByToken implements rotation.Oracle.
-func (c *Client) LookUpByToken(ctx context.Context, directory oracle.Directory, username string) (oracle.LookupResult, bool) {
+// LookUpByCachedToken implements rotation.Oracle.
+func (c *Client) LookUpByCachedToken(ctx context.Context, directory oracle.Directory, username string) (oracle.LookupResult, bool) {
 	call := &Call{Ctx: ctx, Kind: CallLookUpByToken, Directory: directory, Username: username}
-	c.run(call, func() { call.LookUp, call.Done = c.Client.LookUpByToken(ctx, directory, username) })
+	c.run(call, func() { call.LookUp, call.Done = c.Client.LookUpByCachedToken(ctx, directory, username) })
 	return call.LookUp, call.Done
 }
 
-// SearchByToken implements rotation.Oracle.
-func (c *Client) SearchByToken(ctx context.Context, directory oracle.Directory, usernames []string) (oracle.UserSearchResult, bool) {
+// SearchByCachedToken implements rotation.Oracle.
+func (c *Client) SearchByCachedToken(ctx context.Context, directory oracle.Directory, usernames []string) (oracle.UserSearchResult, bool) {
 	call := &Call{Ctx: ctx, Kind: CallSearch, Directory: directory, Usernames: usernames}
-	c.run(call, func() { call.Search, call.Done = c.Client.SearchByToken(ctx, directory, usernames) })
+	c.run(call, func() { call.Search, call.Done = c.Client.SearchByCachedToken(ctx, directory, usernames) })
 	return call.Search, call.Done
 }
 
@@ -192,12 +192,14 @@ func (c *Client) SetPassword(ctx context.Context, directory oracle.Directory, id
 	return call.Setting
 }
 
-// SetPasswordByToken implements rotation.Oracle.
-func (c *Client) SetPasswordByToken(
+// SetPasswordByCachedToken implements rotation.Oracle.
+func (c *Client) SetPasswordByCachedToken(
 	ctx context.Context, directory oracle.Directory, id, username string, password secret.Value,
 ) (oracle.SetResponse, bool) {
 	call := &Call{Ctx: ctx, Kind: CallSetByToken, Directory: directory, Username: username, Password: password}
-	c.run(call, func() { call.Setting, call.Done = c.Client.SetPasswordByToken(ctx, directory, id, username, password) })
+	c.run(call, func() {
+		call.Setting, call.Done = c.Client.SetPasswordByCachedToken(ctx, directory, id, username, password)
+	})
 	return call.Setting, call.Done
 }
 

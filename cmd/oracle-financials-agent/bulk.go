@@ -121,7 +121,7 @@ type targets struct {
 }
 
 // vaultTime returns the time at which the statuses were read, by Vault's clock.
-func (t targets) vaultTime() time.Time { return t.all.Mounts[len(t.all.Mounts)-1].Generated }
+func (t targets) vaultTime() time.Time { return t.all.Mounts[len(t.all.Mounts)-1].ReportGeneratedAt }
 
 func (t targets) String() string {
 	var names []string

@@ -88,13 +88,13 @@ func (c *connection) check(ctx context.Context, selection fleet.Selection) error
 
 	// A check without a result is a fault of the command, unless the integration is critical anyway.
 	answers := fleet.Check(ctx, c.engine, selected.Statuses, c.runTasks)
-	var unverified []output.Fault
+	var unverified []output.FailedRequest
 	for _, answer := range answers {
 		if answer.Status.CheckInconclusive && !answer.Status.Critical() {
 			why := cmp.Or(strings.Join(answer.Warnings, "; "), "the check had no result: "+answer.Status.Message)
-			fault := output.Fault{Mount: answer.Mount, Name: answer.Name, Message: why, NoResult: true}
+			fault := output.FailedRequest{Mount: answer.Mount, IntegrationName: answer.Name, Message: why, CheckInconclusive: true}
 			if answer.Status.OK() { // other statuses are printed too, with their action
-				fault.Action = answer.Status.Action
+				fault.RepairCommand = answer.Status.RepairCommand
 			}
 			unverified = append(unverified, fault)
 			continue

@@ -51,7 +51,7 @@ The exit code is 0 if the files were written, even if some users did not comply.
 				bar := c.progress(1)
 				defer bar.Erase()
 
-				x := export.Export{Engine: c.engine, Mounts: snapshot.Mounts, Period: period, Progress: bar.Set}
+				x := export.Exporter{Engine: c.engine, Mounts: snapshot.Mounts, Period: period, Progress: bar.Set}
 				if s.dryRun {
 					summaries, err := x.Write(ctx, func(string) io.Writer { return io.Discard })
 					return exportReport(fleet.Planned, summaries), err

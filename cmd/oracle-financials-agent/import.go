@@ -67,10 +67,10 @@ func importCommand(s *settings) *cobra.Command {
 			}
 
 			options.Now = clock.Now()
-			if options.Map, err = importPairs("--map", mapped); err != nil {
+			if options.LabelsByField, err = importPairs("--map", mapped); err != nil {
 				return err
 			}
-			if options.Set, err = importDefaults(set); err != nil {
+			if options.DefaultsByField, err = importDefaults(set); err != nil {
 				return err
 			}
 
@@ -92,7 +92,7 @@ func importCommand(s *settings) *cobra.Command {
 				}
 
 				options.AllowedHosts = importer.AllowedHosts(ctx, c.engine, snapshot.Mounts[0].Path)
-				var source importer.Source
+				var source importer.ParsedSource
 				if fromFile {
 					source, err = importer.ReadCSV(bytes.NewReader(data), options)
 				} else {
@@ -184,7 +184,7 @@ func (s *settings) readFile(ctx context.Context, path string) (_ []byte, err err
 	return data, nil
 }
 
-func (c *connection) readKV(ctx context.Context, path string, options importer.Options) (importer.Source, error) {
+func (c *connection) readKV(ctx context.Context, path string, options importer.Options) (importer.ParsedSource, error) {
 	bar := c.progress(1)
 	defer bar.Erase()
 	return importer.ReadKV(ctx, c.engine, path, options, bar.Set)

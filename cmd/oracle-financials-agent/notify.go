@@ -77,7 +77,7 @@ func (s *settings) notifyTest(ctx context.Context, names []string) error {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 
-	deliveries := output.Deliveries{All: make([]output.Delivery, len(chosen)), Now: clock.Now()}
+	deliveries := output.ReceiverTestResults{All: make([]output.ReceiverTestResult, len(chosen)), Now: clock.Now()}
 	message := notify.TestMessage(deliveries.Now)
 	var senders sync.WaitGroup
 	for i, to := range chosen {
@@ -117,8 +117,8 @@ func receiverNames(all []config.Receiver) []string {
 }
 
 // tryReceiver sends one message, without a retry.
-func tryReceiver(ctx context.Context, to config.Receiver, message receiver.Message) output.Delivery {
-	tried := output.Delivery{Receiver: to.Name, Type: string(to.Type), Delivered: true}
+func tryReceiver(ctx context.Context, to config.Receiver, message receiver.Message) output.ReceiverTestResult {
+	tried := output.ReceiverTestResult{Receiver: to.Name, Type: string(to.Type), Delivered: true}
 	made, err := receiver.New(to, receiver.NewClient())
 	if err == nil {
 		err = made.Send(ctx, message)

@@ -39,7 +39,7 @@ explains how to replace those.` + operatorHelp,
 			if err != nil {
 				return nil, err
 			}
-			return rotator.RunThenInvalidate(ctx, t.selected, rotator.ReplaceLeakedSecrets(ctx, c.config.Mounts), c.runTasks), nil
+			return rotator.RunThenInvalidatePasswords(ctx, t.selected, rotator.ReplaceLeakedSecretsAction(ctx, c.config.Mounts), c.runTasks), nil
 		}),
 	}
 
@@ -74,9 +74,9 @@ time stay, so a second run with the same time does only the remaining work.` + o
 			if err != nil {
 				return nil, err
 			}
-			rotator.AfterRefresh = true
-			signers := c.runTasks(ctx, rotator.CheckSigners(t.selected))
-			return append(signers, rotator.RunThenInvalidate(ctx, t.selected, rotator.RecoverAfterPodRefresh, c.runTasks)...), nil
+			rotator.FollowsPodRefresh = true
+			signers := c.runTasks(ctx, rotator.SignerCheckTasks(t.selected))
+			return append(signers, rotator.RunThenInvalidatePasswords(ctx, t.selected, rotator.RecoverAfterPodRefresh, c.runTasks)...), nil
 		}),
 	}
 

@@ -11,14 +11,14 @@ import (
 func TestRotateExitCode(t *testing.T) {
 	t.Parallel()
 	severities := []account.Severity{account.SeverityOK, account.SeverityWarning, account.SeverityCritical, account.SeverityUnknown}
-	codes := map[oneshot.Outcome][]int{ // indexed like severities
+	codes := map[oneshot.RotationOutcome][]int{ // indexed like severities
 		oneshot.Rotated:    {0, 1, 2, 3},
 		oneshot.NotRotated: {1, 1, 2, 3},
 		oneshot.Unresolved: {2, 2, 2, 2},
 		oneshot.Running:    {3, 3, 2, 3},
 	}
 
-	for _, outcome := range []oneshot.Outcome{oneshot.Rotated, oneshot.NotRotated, oneshot.Unresolved, oneshot.Running} {
+	for _, outcome := range []oneshot.RotationOutcome{oneshot.Rotated, oneshot.NotRotated, oneshot.Unresolved, oneshot.Running} {
 		if len(codes[outcome]) != len(severities) {
 			t.Fatalf("%s has no exit codes here", outcome)
 		}

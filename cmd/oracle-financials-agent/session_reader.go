@@ -63,7 +63,7 @@ func (f vaultError) Unwrap() error { return f.cause }
 
 // isDenial reports whether Vault itself denied a request. The engine answers 403 too, for an integration or signer that is disabled.
 func isDenial(answer *api.ResponseError) bool {
-	return answer.StatusCode == http.StatusForbidden && !strings.Contains(vaultauth.ResponseText(answer), "disabled=false")
+	return answer.StatusCode == http.StatusForbidden && !strings.Contains(vaultauth.ErrorResponseText(answer), "disabled=false")
 }
 
 func describeVaultError(err error) string {
@@ -81,5 +81,5 @@ func describeVaultError(err error) string {
 		return "Vault denied the request: give the token the policy deploy/policies/proxy.hcl with the path of this integration"
 	}
 
-	return "Vault returned " + strings.TrimSpace(strconv.Itoa(answer.StatusCode)+" "+vaultauth.ResponseText(answer))
+	return "Vault returned " + strings.TrimSpace(strconv.Itoa(answer.StatusCode)+" "+vaultauth.ErrorResponseText(answer))
 }

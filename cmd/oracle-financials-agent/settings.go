@@ -128,7 +128,7 @@ func (s *settings) overrides() []config.Flag {
 
 // warnOfEnvironment logs the environment variables that do not have the effect that their author expects.
 func (s *settings) warnOfEnvironment(loaded config.Config) {
-	if warning := loaded.EnvironmentWarning(s.proc.environ); warning != "" {
+	if warning := loaded.HeartbeatEnvWarning(s.proc.environ); warning != "" {
 		s.logger(loaded).Warn(warning)
 	}
 	if err := netproxy.CheckEnvironment(); err != nil {

@@ -21,16 +21,16 @@ func (c *connection) estateOfMounts(mounts []estate.Mount) output.StatusView {
 	shown := output.StatusView{Mounts: c.config.Mounts, Namespace: c.engine.Namespace(), Now: clock.Now()}
 	for _, mount := range mounts {
 		if !mount.Up {
-			shown.Faults = append(shown.Faults, output.Fault{Mount: mount.Path, Message: mount.ReadFault})
+			shown.Faults = append(shown.Faults, output.FailedRequest{Mount: mount.Path, Message: mount.ReadFault})
 		}
 		shown.Statuses = append(shown.Statuses, mount.Statuses...)
 		shown.TroubledServices = append(shown.TroubledServices, mount.ServicesInTrouble(shown.Now)...)
 	}
-	slices.SortStableFunc(shown.TroubledServices, func(a, z estate.ServiceStatus) int { return estate.CompareSeverities(z.Severity, a.Severity) })
+	slices.SortStableFunc(shown.TroubledServices, func(a, z estate.SignerOrDirectoryStatus) int { return estate.CompareSeverities(z.Severity, a.Severity) })
 	return shown
 }
 
-// readSelected returns the statuses of the selected integrations, and an output.Fault for each mount that cannot be read. With --all, the
+// readSelected returns the statuses of the selected integrations, and an output.FailedRequest for each mount that cannot be read. With --all, the
 // result may be empty. Without it, the result has only the directories and signers that the selected integrations use.
 func (c *connection) readSelected(ctx context.Context, selection fleet.Selection) (shown output.StatusView, err error) {
 	mounts := oneshot.Read(ctx, c.engine, c.config.Mounts)
@@ -48,8 +48,8 @@ func (c *connection) readSelected(ctx context.Context, selection fleet.Selection
 }
 
 // usedBy removes the services that none of the integrations uses.
-func usedBy(statuses []estate.Status, services []estate.ServiceStatus) []estate.ServiceStatus {
-	return slices.DeleteFunc(services, func(s estate.ServiceStatus) bool { return !slices.ContainsFunc(statuses, s.Serves) })
+func usedBy(statuses []estate.Status, services []estate.SignerOrDirectoryStatus) []estate.SignerOrDirectoryStatus {
+	return slices.DeleteFunc(services, func(s estate.SignerOrDirectoryStatus) bool { return !slices.ContainsFunc(statuses, s.Serves) })
 }
 
 // estateOfAnswers splits the answers into statuses and failed requests, for printing.
@@ -57,10 +57,10 @@ func (c *connection) estateOfAnswers(answers []oneshot.StatusResult) output.Stat
 	shown := output.StatusView{Mounts: c.config.Mounts, Namespace: c.engine.Namespace(), Now: clock.Now()}
 	for _, answer := range answers {
 		if answer.Fault != "" {
-			shown.Faults = append(shown.Faults, output.Fault{
-				Mount:   answer.Mount,
-				Name:    answer.Name,
-				Message: answer.Fault,
+			shown.Faults = append(shown.Faults, output.FailedRequest{
+				Mount:           answer.Mount,
+				IntegrationName: answer.Name,
+				Message:         answer.Fault,
 			})
 			continue
 		}
@@ -101,15 +101,15 @@ func (c *connection) showWithCode(shown output.StatusView, code int) error {
 	return finish(c.proc.out, func(w io.Writer) error { return shown.Write(w, c.format, style(w, c.proc.environ)) }, code)
 }
 
-func (c *connection) printFaults(faults []output.Fault) {
+func (c *connection) printFaults(faults []output.FailedRequest) {
 	for _, fault := range faults {
 		where := fault.Mount
-		if fault.Name != "" {
-			where += "/" + fault.Name
+		if fault.IntegrationName != "" {
+			where += "/" + fault.IntegrationName
 		}
 		c.warn("%s: %s: %s", program, where, fault.Message)
-		if fault.Action != "" {
-			fmt.Fprintln(c.proc.err, "What to do:", output.PrintableCommand(fault.Action))
+		if fault.RepairCommand != "" {
+			fmt.Fprintln(c.proc.err, "What to do:", output.PrintableCommand(fault.RepairCommand))
 		}
 	}
 }

@@ -93,7 +93,7 @@ func (s *settings) sweep(ctx context.Context, options sweepOptions) error {
 	answer := output.Sweep{DryRun: options.dryRun, StatusAfter: c.estateOfMounts(mounts)}
 	if options.failBeforeExpiry {
 		for _, mount := range mounts {
-			answer.StatusAfter.Reminders = append(answer.StatusAfter.Reminders, mount.CriticalReminders(answer.StatusAfter.Now)...)
+			answer.StatusAfter.CriticalReminders = append(answer.StatusAfter.CriticalReminders, mount.CriticalReminders(answer.StatusAfter.Now)...)
 		}
 	}
 
@@ -102,15 +102,15 @@ func (s *settings) sweep(ctx context.Context, options sweepOptions) error {
 		if mount.Started {
 			answer.Progresses = append(answer.Progresses, mount.Progress)
 		}
-		fault := output.Fault{Mount: mount.Mount, Message: mount.Fault}
+		fault := output.FailedRequest{Mount: mount.Mount, Message: mount.Fault}
 		if mount.Fault != "" && !slices.Contains(answer.StatusAfter.Faults, fault) {
 			answer.StatusAfter.Faults = append(answer.StatusAfter.Faults, fault)
 		}
 	}
 
 	c.printFaults(answer.StatusAfter.Faults)
-	for _, due := range answer.StatusAfter.Reminders {
-		date := clock.Stamp(due.Expires) + account.OrEarlier(due.Assumed)
+	for _, due := range answer.StatusAfter.CriticalReminders {
+		date := clock.Stamp(due.Expires) + account.OrEarlier(due.PasswordAgeAssumed)
 		c.warn("%s: %s/%s expires on %s: renew it before then, or its applications lose access", program, due.Mount, due.Name, date)
 	}
 	return finish(c.proc.out, func(w io.Writer) error { return answer.Write(w, c.format, style(w, c.proc.environ)) }, answer.StatusAfter.ExitCode())

@@ -225,7 +225,7 @@ func TestDeadlinesAreRedWhenMissed(t *testing.T) {
 	testQueries(t, r.input(), assertions)
 }
 
-// Status.UnusableBeforeExpiry decides which dates status and the page hide. The metric keeps those dates, because a monitor's alert would
+// Status.PasswordEndedBeforeExpiry decides which dates status and the page hide. The metric keeps those dates, because a monitor's alert would
 // otherwise end just when a password expires early. So the panel's query lists the reasons, and this test keeps that list true.
 func TestDashboardShowsNoExpiryThatStatusHides(t *testing.T) {
 	t.Parallel()
@@ -235,14 +235,14 @@ func TestDashboardShowsNoExpiryThatStatusHides(t *testing.T) {
 	for _, reason := range account.Reasons() {
 		for when, expiry := range map[string]time.Time{"ahead": now.Add(90 * account.Day), "past": now.Add(-account.Day)} {
 			// No metric tells whether the directory shows an expiry behind a lock, so the panel has to assume that it does.
-			status := estate.Status{Name: "gl", Reason: reason, Expiry: &expiry, DirectoryView: estate.DirectoryView{Expired: true}}
+			status := estate.Status{Name: "gl", Reason: reason, Expiry: &expiry, DirectoryView: estate.DirectoryUserStatus{Expired: true}}
 			status.State, status.Severity = reason.ShownAs()
 			path := fmt.Sprint(reason, "/", when)
 			all = append(all, estate.Mount{Path: path, Statuses: []estate.Status{status}})
 
 			row := fmt.Sprintf(`{labels: '{mount=%q}', value: 1}`, path)
 			exported = append(exported, row)
-			if !status.UnusableBeforeExpiry(now) && !status.MaxAgeUnenforced() {
+			if !status.PasswordEndedBeforeExpiry(now) && !status.ExpiresByPolicyOnly() {
 				shown = append(shown, row)
 			}
 		}

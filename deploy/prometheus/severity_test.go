@@ -45,7 +45,7 @@ func mountWith(path string, reason account.Reason, severity account.Severity, si
 	state, _ := reason.ShownAs()
 	for _, name := range []string{"ap", "gl"} {
 		mount.Statuses = append(mount.Statuses, estate.Status{
-			Name: name, State: state, Reason: reason, Severity: severity, Expiry: &expiry, Token: &estate.Token{Signer: "fin", Reason: reason},
+			Name: name, State: state, Reason: reason, Severity: severity, Expiry: &expiry, Token: &estate.TokenAccessStatus{Signer: "fin", Reason: reason},
 		})
 	}
 	return mount
@@ -178,7 +178,7 @@ func TestProblemOfClientSecretHasOneAlert(t *testing.T) {
 	} {
 		state, severity := reason.ShownAs()
 		status := estate.Status{Name: "connector", ClientID: "4f5a6b", State: state, Severity: severity, Reason: reason}
-		status.Token = &estate.Token{State: state, Severity: severity, Reason: reason}
+		status.Token = &estate.TokenAccessStatus{State: state, Severity: severity, Reason: reason}
 		expect := func(path, alert string, severity account.Severity) {
 			fmt.Fprintf(&want, `{labels: '{mount=%q,alertname=%q,severity=%q}', value: 1},`, path, prefix+alert, severity)
 		}

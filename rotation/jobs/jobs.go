@@ -35,7 +35,7 @@ type Group struct {
 
 	mu       sync.Mutex
 	stopping bool
-	stopLoop context.CancelFunc // nil until Loop is called
+	stopLoop context.CancelFunc // nil until StartMainLoopOnce is called
 }
 
 // NewGroup returns an empty Group.
@@ -56,9 +56,9 @@ func (g *Group) Go(job func()) error {
 	return nil
 }
 
-// Loop calls setup and starts the mount's main loop, unless Loop or Stop was called before. The loop receives two contexts: Stop
+// StartMainLoopOnce calls setup and starts the mount's main loop, unless StartMainLoopOnce or Stop was called before. The loop receives two contexts: Stop
 // cancels the first immediately, and the second after a grace period.
-func (g *Group) Loop(ctx context.Context, setup func(), loop func(running, work context.Context)) {
+func (g *Group) StartMainLoopOnce(ctx context.Context, setup func(), loop func(running, work context.Context)) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.stopping || g.stopLoop != nil {

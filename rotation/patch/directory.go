@@ -18,17 +18,17 @@ type Directory struct {
 	Options
 	Type            Field[string]
 	Endpoint        Endpoint
-	User            DirectoryLogin // username and password, for the type fusion
-	Client          DirectoryLogin // client_id and client_secret, for the type identity_domain
+	User            DirectoryLoginFields // username and password, for the type fusion
+	Client          DirectoryLoginFields // client_id and client_secret, for the type identity_domain
 	PasswordSetTime StatedDate
 	Allowlist       Allowlist
 	Policy          Field[string]
 }
 
-// DirectoryLogin holds the fields with which a directory logs in.
-type DirectoryLogin struct {
-	Name   Field[string]
-	Secret Field[secret.Value]
+// DirectoryLoginFields holds the fields with which a directory logs in.
+type DirectoryLoginFields struct {
+	UsernameOrClientID Field[string]
+	Secret             Field[secret.Value]
 }
 
 // A DirectoryChange is the result of applying a write to a directory: the entry to store, warnings, and what the write changes.
@@ -78,7 +78,7 @@ func (p Directory) Apply(old store.DirectoryEntry, now time.Time) (DirectoryChan
 	}
 
 	e := d.Entry
-	d.ChangesLogin = d.creates() || e.URL != old.URL || e.CACert != old.CACert || e.User != old.User || !e.Secret.Equal(old.Secret)
+	d.ChangesLogin = d.creates() || e.URL != old.URL || e.CACert != old.CACert || e.UserOrClientID != old.UserOrClientID || !e.Secret.Equal(old.Secret)
 	d.NeedsCheck = d.ChangesLogin || d.sentLogin().Secret.HasValue()
 
 	// Refuse a change of the login fields during a rotation: the rotation would fail, although Oracle may already have its new password.
@@ -97,7 +97,7 @@ func (p Directory) Apply(old store.DirectoryEntry, now time.Time) (DirectoryChan
 
 	// Deleting a user's password needs replace_user. The error is not returned here, so that the caller can first check that the write is
 	// otherwise valid.
-	d.MissingConfirmationErr = p.checkSameLogins(old, d.Entry, "replace_user=true")
+	d.MissingConfirmationErr = p.checkNoPasswordLost(old, d.Entry, "replace_user=true")
 	d.warn(addressWarnings(old, d.Entry)...)
 	return d.DirectoryChange, nil
 }
@@ -147,7 +147,7 @@ func (d *directoryDraft) applyEndpoint() error {
 }
 
 // sentLogin returns those login fields of the request that the directory's type uses.
-func (d *directoryDraft) sentLogin() DirectoryLogin {
+func (d *directoryDraft) sentLogin() DirectoryLoginFields {
 	if d.Entry.Kind == oracle.IdentityDomain {
 		return d.patch.Client
 	}
@@ -165,25 +165,25 @@ func (d *directoryDraft) applyLogin() error {
 		unused = d.patch.User
 	}
 
-	login.Name.Apply(&e.User, "")
+	login.UsernameOrClientID.Apply(&e.UserOrClientID, "")
 	login.Secret.Apply(&e.Secret.Value, secret.Value{})
 	switch {
-	case unused.Name.Sent, unused.Secret.Sent:
+	case unused.UsernameOrClientID.Sent, unused.Secret.Sent:
 		return usererror.BadRequest("a directory of type %s uses %s and %s", e.Kind, userField, secretField)
-	case login.Name.Null:
+	case login.UsernameOrClientID.Null:
 		return errEmpty(userField)
 	case login.Secret.Null:
 		return errEmpty(secretField)
-	case e.User == "", e.Secret.IsZero():
+	case e.UserOrClientID == "", e.Secret.IsZero():
 		return usererror.BadRequest("a directory of type %s needs %s and %s", e.Kind, userField, secretField)
-	case !validUsername(e.User):
+	case !validUsername(e.UserOrClientID):
 		return usererror.BadRequest("%s must have at most %d characters, and no colon, line break or surrounding space", userField, maxUsername)
-	case breaksSCIMFilter(e.User):
+	case breaksSCIMFilter(e.UserOrClientID):
 		return usererror.BadRequest("%s must not contain a quotation mark or a backslash, because directories cannot look such a user up", userField)
 	}
 
-	if e.User != d.old.User {
-		if err := input.CheckVisible(userField, e.User); err != nil {
+	if e.UserOrClientID != d.old.UserOrClientID {
+		if err := input.CheckVisible(userField, e.UserOrClientID); err != nil {
 			return err
 		}
 	}
@@ -229,7 +229,7 @@ func (d *directoryDraft) applyPasswordDate() error {
 		return nil
 	}
 
-	otherUser := account.IDOf(d.Entry.User, "") != account.IDOf(d.old.User, "")
+	otherUser := account.IDOf(d.Entry.UserOrClientID, "") != account.IDOf(d.old.UserOrClientID, "")
 	dateInput, err := d.patch.PasswordSetTime.addTo(newPasswordDateInput(d.old.Passwords(), d.Entry.Secret, otherUser), "password", d.now)
 	if err != nil {
 		return err
@@ -250,7 +250,7 @@ func (d *directoryDraft) keepEarlierPasswords() {
 		return
 	}
 
-	carried := withEarlierPasswords(d.old.Endpoint(), d.old.Passwords(), e.Endpoint(), e.Passwords(), d.now)
+	carried := withFallbackPasswords(d.old.Endpoint(), d.old.Passwords(), e.Endpoint(), e.Passwords(), d.now)
 	e.StoredPasswordWorked = carried.StoredPasswordWorked
 	e.AnyPasswordWorked = carried.AnyPasswordWorked
 	e.PreviousPassword = carried.PreviousPassword

@@ -25,12 +25,12 @@ func TestDirectoryWriteSaysWhetherLoginNeedsCheck(t *testing.T) {
 		want  result
 	}{
 		"policy":      {patch.Directory{Policy: patch.Set("p")}, result{KeepsError: true}},
-		"same secret": {patch.Directory{User: patch.DirectoryLogin{Secret: password("Old-1")}}, result{NeedsCheck: true, KeepsError: true}},
+		"same secret": {patch.Directory{User: patch.DirectoryLoginFields{Secret: password("Old-1")}}, result{NeedsCheck: true, KeepsError: true}},
 		"new secret": {
-			patch.Directory{User: patch.DirectoryLogin{Secret: password("New-1")}}, result{NewLogin: true, NeedsCheck: true, Previous: "Old-1"},
+			patch.Directory{User: patch.DirectoryLoginFields{Secret: password("New-1")}}, result{NewLogin: true, NeedsCheck: true, Previous: "Old-1"},
 		},
 		"other pod, which must not get the old password": {
-			patch.Directory{Endpoint: patch.Endpoint{URL: patch.Set("https://other.example")}, User: patch.DirectoryLogin{Secret: password("New-1")}},
+			patch.Directory{Endpoint: patch.Endpoint{URL: patch.Set("https://other.example")}, User: patch.DirectoryLoginFields{Secret: password("New-1")}},
 			result{NewLogin: true, NeedsCheck: true},
 		},
 	} {

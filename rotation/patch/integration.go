@@ -20,7 +20,7 @@ type Integration struct {
 	PasswordSetTime StatedDate
 	StandbyUsername Field[string]
 	StandbyPassword Field[secret.Value]
-	Client          Client
+	Client          ClientSecretFields
 
 	RetryAttempts Field[int]
 	Modules       Field[[]string]
@@ -42,9 +42,9 @@ type Integration struct {
 	ForgetFormerUsers    []string
 
 	// The engine sets these fields. A client may write back the values that it has read.
-	PasswordSet       Field[bool]
-	PasswordSetSource Field[string]
-	CredentialVersion Field[int]
+	ExpectedHasPassword       Field[bool]
+	ExpectedPasswordSetSource Field[string]
+	ExpectedCredentialVersion Field[int]
 }
 
 // An IntegrationChange is the result of applying a write to an integration: the entry to store, warnings, and what the write changes.
@@ -144,18 +144,18 @@ func (p Integration) draft(old store.IntegrationEntry, now time.Time, random sec
 	old = p.abandonStuckRotation(old)
 
 	d := &integrationDraft{patch: p, old: old, now: now, freshProxyPassword: random}
-	d.Import = p.isImport()
+	d.Import = p.isFromImportCommand()
 	// The cas of an import is no confirmation, because an import may be repeated for months from the same outdated file.
 	d.MayTryReplacedPassword = p.CAS.HasValue() && !d.Import
 	d.Entry = old.Clone()
 	if d.creates() {
 		d.ModulesAssumed = !p.Modules.HasValue()
 		d.Entry = store.IntegrationEntry{
-			NoPassword:    true,
-			Timeout:       defaultTimeout,
-			RetryAttempts: defaultRetries,
-			Modules:       []oracle.Module{defaultModule},
-			Policy:        store.DefaultPolicyName,
+			NoPassword:        true,
+			Timeout:           defaultTimeout,
+			MaxRequestRetries: defaultRetries,
+			Modules:           []oracle.Module{defaultModule},
+			Policy:            store.DefaultPolicyName,
 		}
 	}
 	return d

@@ -232,7 +232,7 @@ func (d *integrationDraft) checkSecretsResent() error {
 	})
 	if err != nil && exchangesUsers(d.old, d.Entry) {
 		// If the write names the standby as username, err's advice to set a new password in Oracle would break the pair.
-		return errExchangedUsers(usererror.SecretRequired)
+		return usernameIsStandbyError(usererror.SecretRequired)
 	}
 	return err
 }

@@ -13,8 +13,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// Client holds the fields of an integration's client secret.
-type Client struct {
+// ClientSecretFields holds the fields of an integration's client secret.
+type ClientSecretFields struct {
 	ID            Field[string]
 	Secret        Field[secret.Value] // null removes the secret, with the other fields
 	TokenURL      Field[string]
@@ -23,7 +23,7 @@ type Client struct {
 }
 
 // hasValue reports whether the write gives a value to one of the four fields that a client secret needs.
-func (p Client) hasValue() bool {
+func (p ClientSecretFields) hasValue() bool {
 	return p.ID.HasValue() || p.Secret.HasValue() || p.TokenURL.HasValue() || p.Scope.HasValue()
 }
 
@@ -87,7 +87,7 @@ func parseClientLogin(login store.LoginWithFieldNames) (_ store.LoginWithFieldNa
 		return login, usererror.BadRequest("a client secret needs client_id, client_secret, token_url and scope, but lacks %s", strings.Join(missing, ", "))
 	}
 
-	if login.DomainURL, err = oracle.ParseTokenURL(login.DomainURL); err != nil {
+	if login.DomainURL, err = oracle.ParseDomainURL(login.DomainURL); err != nil {
 		return login, usererror.BadRequest("token_url %v", err)
 	}
 	if !validUsername(login.Username) {
@@ -110,10 +110,10 @@ func (d *integrationDraft) applySecretDate() error {
 	}
 	switch {
 	case d.HasNewClientSecret && d.oldSnapshot.SecretWorked():
-		dateInput.Change = account.NextPassword
+		dateInput.RelationToStored = account.NextPassword
 		client.PreviousSetAt = client.SetTime
 	case d.HasNewClientSecret:
-		dateInput.Change = account.CorrectedPassword
+		dateInput.RelationToStored = account.CorrectedPassword
 	}
 	if dateInput.AccountChanged {
 		client.PreviousSetAt = time.Time{}

@@ -90,21 +90,21 @@ func (p Integration) checkRequired(old store.IntegrationEntry) error {
 // checkReadOnly refuses changes to the fields that the engine sets.
 func (p Integration) checkReadOnly(old store.IntegrationEntry) error {
 	return cmp.Or(
-		checkUnchanged("password_set", p.PasswordSet, old.ID != "" && !old.NoPassword),
-		checkUnchanged("password_set_source", p.PasswordSetSource, old.PasswordSetSource),
-		checkUnchanged("credential_version", p.CredentialVersion, old.CredentialVersion),
+		checkReadOnlyField("password_set", p.ExpectedHasPassword, old.ID != "" && !old.NoPassword),
+		checkReadOnlyField("password_set_source", p.ExpectedPasswordSetSource, old.PasswordSetSource),
+		checkReadOnlyField("credential_version", p.ExpectedCredentialVersion, old.CredentialVersion),
 	)
 }
 
-func checkUnchanged[T comparable](name string, f Field[T], stored T) error {
+func checkReadOnlyField[T comparable](name string, f Field[T], stored T) error {
 	if f.Sent && f != Set(stored) {
 		return usererror.BadRequest("%s is set by the engine: omit it", name)
 	}
 	return nil
 }
 
-// isImport reports whether the write comes from the agent's import command, which sends either if_refused, or cas=0 with auto_rotate=false.
-func (p Integration) isImport() bool {
+// isFromImportCommand reports whether the write comes from the agent's import command, which sends either if_refused, or cas=0 with auto_rotate=false.
+func (p Integration) isFromImportCommand() bool {
 	return p.IfRefused || (p.CAS == Set(0) && p.AutoRotate == Set(false))
 }
 

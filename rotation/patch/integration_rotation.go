@@ -56,7 +56,7 @@ func (d *integrationDraft) updateCredentialVersion() {
 		d.Entry.CredentialVersion = d.old.CredentialVersion + 1
 	}
 	if newVersion || d.Entry.Username != d.old.Username {
-		d.Entry.BecameCurrent = d.now
+		d.Entry.CredentialStoredAt = d.now
 	}
 }
 
@@ -68,23 +68,23 @@ func (d *integrationDraft) keepEarlierPasswords() {
 		return
 	}
 
-	e.PasswordsEntry = withEarlierPasswords(d.old.Endpoint(), d.old.PasswordsEntry, e.Endpoint(), e.PasswordsEntry, d.now)
+	e.PasswordsEntry = withFallbackPasswords(d.old.Endpoint(), d.old.PasswordsEntry, e.Endpoint(), e.PasswordsEntry, d.now)
 	e.PreviousSetAt = d.patch.PasswordSetTime.previousPasswordDate(e.PreviousSetAt, d.PasswordDateRemark)
 	if e.Standby != nil {
-		e.Standby = new(withEarlierPasswords(d.old.Endpoint(), d.oldStandby(), e.Endpoint(), *e.Standby, d.now))
+		e.Standby = new(withFallbackPasswords(d.old.Endpoint(), d.oldStandby(), e.Endpoint(), *e.Standby, d.now))
 	}
 
 	if d.changesLogin() {
 		e.Rotation = e.Rotation.AfterLoginChange()
 	}
 	if d.changesUsernameOrURL() {
-		e.Rotation.VerifiedPasswordServerID = ""
+		e.Rotation.VerifiedPasswordSetterID = ""
 	}
 }
 
-// withEarlierPasswords returns next with those passwords of old that Oracle may still have. The arguments from and to are the endpoints of
+// withFallbackPasswords returns next with those passwords of old that Oracle may still have. The arguments from and to are the endpoints of
 // old and next. No password is kept if the account or the CA certificate differs.
-func withEarlierPasswords(from store.Endpoint, old store.PasswordsEntry, to store.Endpoint, next store.PasswordsEntry, now time.Time) store.PasswordsEntry {
+func withFallbackPasswords(from store.Endpoint, old store.PasswordsEntry, to store.Endpoint, next store.PasswordsEntry, now time.Time) store.PasswordsEntry {
 	renamed := from.URL != to.URL || old.Username != next.Username
 	same := from.CACert == to.CACert && account.IDOf(old.Username, from.URL) == account.IDOf(next.Username, to.URL)
 	return store.WithFallbackPasswords(old, next, renamed, same, now)

@@ -60,8 +60,8 @@ func (d *integrationDraft) applySettings() error {
 	p.Policy.Apply(&e.Policy, "")
 	e.Policy = cmp.Or(e.Policy, store.DefaultPolicyName)
 
-	p.RetryAttempts.Apply(&e.RetryAttempts, defaultRetries)
-	if e.RetryAttempts < 0 || e.RetryAttempts > maxRetries {
+	p.RetryAttempts.Apply(&e.MaxRequestRetries, defaultRetries)
+	if e.MaxRequestRetries < 0 || e.MaxRequestRetries > maxRetries {
 		return usererror.BadRequest("retry_attempts must be from 0 to %d", maxRetries)
 	}
 	return nil

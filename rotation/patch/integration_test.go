@@ -126,12 +126,12 @@ func TestWriteCountsVersionAndCarriesRotation(t *testing.T) {
 		e := change.Entry
 		got := result{
 			Version:       e.CredentialVersion,
-			BecameCurrent: e.BecameCurrent.Equal(now),
+			BecameCurrent: e.CredentialStoredAt.Equal(now),
 			Previous:      e.PreviousPassword.Reveal(),
 			Phase:         e.Rotation.Phase(),
 			Revision:      e.Rotation.Revision,
 			KeepsError:    e.Rotation.LastError != account.NoFailure,
-			VerifiedBy:    e.Rotation.VerifiedPasswordServerID,
+			VerifiedBy:    e.Rotation.VerifiedPasswordSetterID,
 		}
 		if got != tt.want {
 			t.Errorf("%s: got %+v, want %+v", name, got, tt.want)
@@ -177,7 +177,7 @@ func TestPatchPrintsNoSecret(t *testing.T) {
 	t.Parallel()
 	const canary = "Canary-7Qx9"
 	integration := patch.Integration{Password: password(canary), StandbyPassword: password(canary)}
-	directory := patch.Directory{User: patch.DirectoryLogin{Secret: password(canary)}, Client: patch.DirectoryLogin{Secret: password(canary)}}
+	directory := patch.Directory{User: patch.DirectoryLoginFields{Secret: password(canary)}, Client: patch.DirectoryLoginFields{Secret: password(canary)}}
 	text := fmt.Sprintf("%+v %#[1]v %+v %#[2]v", integration, directory) + encode(t, integration) + encode(t, directory)
 	if strings.Contains(text, canary) {
 		t.Errorf("a patch shows its secret: %s", text)

@@ -17,9 +17,9 @@ func (p Integration) checkSameUsers(old, next store.IntegrationEntry) error {
 	}
 
 	confirmation := fmt.Sprintf("cas=%d (its credential_version) or replace_user=true", old.CredentialVersion)
-	err := p.checkSameLogins(old, next, confirmation)
+	err := p.checkNoPasswordLost(old, next, confirmation)
 	if err != nil && exchangesUsers(old, next) {
-		return errExchangedUsers(usererror.ReplacesUser)
+		return usernameIsStandbyError(usererror.ReplacesUser)
 	}
 	return err
 }
@@ -30,14 +30,14 @@ func exchangesUsers(old, next store.IntegrationEntry) bool {
 	return old.Standby != nil && account.IDOf(old.Standby.Username, "") == account.IDOf(next.Username, "")
 }
 
-func errExchangedUsers(code usererror.Code) error {
+func usernameIsStandbyError(code usererror.Code) error {
 	return usererror.New(code, "nothing was stored, because username is now the standby account of this pair, "+
 		"as rotations exchange the two accounts: omit both user names and their passwords")
 }
 
-// checkSameLogins refuses a write that would delete a password stored in an integration or directory, unless replace_user is set. The
+// checkNoPasswordLost refuses a write that would delete a password stored in an integration or directory, unless replace_user is set. The
 // argument confirmation is the part of the error that names the fields with which the operator can confirm the deletion.
-func (o Options) checkSameLogins(old, next store.Entry, confirmation string) error {
+func (o Options) checkNoPasswordLost(old, next store.Entry, confirmation string) error {
 	login, lost := store.LoginLosingPassword(old, next)
 	if !lost || o.ReplaceUser {
 		return nil

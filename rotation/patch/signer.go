@@ -66,13 +66,13 @@ func (p Signer) Apply(old store.SignerEntry) (_ store.SignerEntry, warnings []st
 	next.CACert = e.CACert
 	next.Timeout = e.Timeout
 	if !creates && e.URL != old.Signer.URL {
-		warnings = append(warnings, newKeyWarning(old))
+		warnings = append(warnings, keysReplacedWarning(old))
 	}
 
 	s := &next.Signer
 	p.Disabled.Apply(&s.Disabled, false)
 	listWarnings, listErr := p.Allowlist.apply(&s.AllowedUsernames, &s.AllowedServerHosts, &s.AllowedIntegrations)
-	if err := cmp.Or(p.applyOAuthClient(s), listErr, checkSignerLists(*s), p.applyLifetimes(s)); err != nil {
+	if err := cmp.Or(p.applyOAuthClient(s), listErr, checkSignerAllowlists(*s), p.applyLifetimes(s)); err != nil {
 		return store.SignerEntry{}, nil, err
 	}
 
@@ -102,8 +102,8 @@ func sameTokenSettings(old, next store.SignerEntry) bool {
 	return sameDomain && sameApplication && a.TokenTTL == b.TokenTTL
 }
 
-// newKeyWarning returns the warning that changing a signer's URL has replaced its keys.
-func newKeyWarning(old store.SignerEntry) string {
+// keysReplacedWarning returns the warning that changing a signer's URL has replaced its keys.
+func keysReplacedWarning(old store.SignerEntry) string {
 	var aliases []string
 	for _, key := range old.Keys {
 		aliases = append(aliases, key.Alias)
@@ -139,8 +139,8 @@ func checkOAuthText(field, text string) error {
 	return nil
 }
 
-// checkSignerLists requires explicit lists of users and hosts, because a signer's key can get a token for any Fusion user.
-func checkSignerLists(s account.Signer) error {
+// checkSignerAllowlists requires explicit lists of users and hosts, because a signer's key can get a token for any Fusion user.
+func checkSignerAllowlists(s account.Signer) error {
 	if slices.ContainsFunc(s.AllowedUsernames, matchesAll) {
 		return usererror.BadRequest("allowed_usernames must list the integration users, because with * the signer could get tokens for any user of Fusion")
 	}

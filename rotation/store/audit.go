@@ -32,7 +32,7 @@ const auditWorkers = 16
 //	{"storage_version": 1, "event": {"id": "2027-01-04/090000.000000000-0000000d-EBIRXV", "time": "2027-01-04T09:00:00Z",
 //	 "kind": "rotation", "entry_type": "integration", "name": "gl", "actor": "engine", "result": "rotated", "account": "API_GL"}}
 type auditEntry struct {
-	header
+	storageHeader
 	Event account.AuditEvent `json:"event"`
 }
 
@@ -40,7 +40,7 @@ type auditEntry struct {
 //
 //	{"storage_version": 1, "since": "2027-01-04T09:00:00Z"}
 type auditSinceEntry struct {
-	header
+	storageHeader
 	CompleteSince time.Time `json:"since"`
 }
 
@@ -69,9 +69,9 @@ func (s *Store) newAuditEvent(ctx context.Context, ref Reference, value versione
 	request, _ := ctx.Value(callerKey{}).(caller)
 	event.Time = clock.Now().UTC()
 	event.EntryType = ref.Noun()
-	event.Name = ref.Name
+	event.EntryName = ref.Name
 	event.Actor = cmp.Or(event.Actor, request.actor, account.ActorEngine)
-	event.Entity = EntityOf(ctx, event.Actor)
+	event.ActorEntity = EntityOf(ctx, event.Actor)
 
 	// IDs sort by time, and then by the order in which this process made them.
 	event.ID = fmt.Sprintf("%s-%08x-%s", event.Time.Format(auditIDLayout), s.auditSequence.Add(1), rand.Text()[:6])
@@ -80,7 +80,7 @@ func (s *Store) newAuditEvent(ctx context.Context, ref Reference, value versione
 	if entry, ok := value.(Entry); ok {
 		event.ServerURL = entry.Endpoint().URL
 		if len(entry.Logins()) > 0 {
-			event.Account = cmp.Or(event.Account, entry.Logins()[0].Username)
+			event.Username = cmp.Or(event.Username, entry.Logins()[0].Username)
 		}
 	}
 	if entry, ok := value.(*IntegrationEntry); ok {
@@ -128,7 +128,7 @@ func (tx *EntryWriter) writeAudited(ctx context.Context, ref Reference, old, nex
 		return err
 	}
 	if hasEvents {
-		tx.audit = append(tx.audit, pending...) // copied to their own keys when the transaction ends
+		tx.pendingAuditEvents = append(tx.pendingAuditEvents, pending...) // copied to their own keys when the transaction ends
 	}
 	return nil
 }
@@ -144,7 +144,7 @@ func (s *Store) eventsMissingFromAudit(ctx context.Context, events []account.Aud
 // storeAuditEvents stores each event under its own key.
 func (s *Store) storeAuditEvents(ctx context.Context, events ...account.AuditEvent) error {
 	for _, event := range events {
-		err := s.saveFormerPasswords(ctx, event)
+		err := s.saveFormerPasswordAges(ctx, event)
 		if err == nil {
 			err = s.disk.putOrDelete(ctx, auditPrefix+event.ID, &auditEntry{Event: event})
 		}
@@ -157,9 +157,9 @@ func (s *Store) storeAuditEvents(ctx context.Context, events ...account.AuditEve
 	return nil
 }
 
-// auditDeletion prepares the audit record for deleting an entry. It saves the events that exist only inside the entry, and adds a
+// beginDeletionAudit prepares the audit record for deleting an entry. It saves the events that exist only inside the entry, and adds a
 // "requested" event. It returns the "deleted" event that must overwrite that event afterwards, or nil if the entry does not exist.
-func (s *Store) auditDeletion(ctx context.Context, ref Reference) ([]account.AuditEvent, error) {
+func (s *Store) beginDeletionAudit(ctx context.Context, ref Reference) ([]account.AuditEvent, error) {
 	old := ref.Kind.newEntry()
 	found, err := s.disk.get(ctx, ref.key(), old)
 	if StorageFailed(err) || (err == nil && !found) {
@@ -206,7 +206,7 @@ func (s *Store) recoverAudit(ctx context.Context) (err error) {
 
 	missing := make([][]account.AuditEvent, len(keys))
 	err = inParallel(len(keys), func(i int) error {
-		var entry header
+		var entry storageHeader
 		if _, err := s.disk.get(ctx, keys[i], &entry); StorageFailed(err) {
 			return err
 		}
@@ -369,7 +369,7 @@ func (s *Store) PruneAudit(ctx context.Context) error {
 
 	ids, err := s.auditIDs(ctx, AuditQuery{To: clock.Earlier(since, s.auditCutoff()), Limit: math.MaxInt})
 	for _, id := range ids {
-		if err := s.deleteFormerPasswords(ctx, id); err != nil {
+		if err := s.deleteFormerPasswordAges(ctx, id); err != nil {
 			return err
 		}
 		if err := s.disk.putOrDelete(ctx, auditPrefix+id, nil); err != nil {

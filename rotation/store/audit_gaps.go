@@ -60,7 +60,7 @@ func (s *Store) RecordLoginAuditGap(ctx context.Context, user account.ID, passwo
 
 // RecordSignerAuditGap records a gap in the audit record if the identity domain's first answer since the process started is a refusal of
 // the signer's current key, which worked before. The results are indexed by key alias.
-func (s *Store) RecordSignerAuditGap(ctx context.Context, name string, signer account.Signer, results map[string]account.KeyResult) {
+func (s *Store) RecordSignerAuditGap(ctx context.Context, name string, signer account.Signer, results map[string]account.KeyTokenRequestResult) {
 	key, _ := signer.Key(account.KeyCurrent)
 	result := results[key.Alias]
 	if (result.Answer.Outcome == oracle.OK || result.Refusal == oracle.ClientRefused) && s.markFirstOracleAnswer(signer.ID) {
@@ -92,26 +92,26 @@ func (s *Store) recordAuditGap(ctx context.Context, ref Reference, username stri
 	ctx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
 
-	event := account.AuditEvent{Kind: account.AuditGap, Actor: account.ActorEngine, Account: username, Gap: gap}
+	event := account.AuditEvent{Kind: account.AuditGap, Actor: account.ActorEngine, Username: username, Gap: gap}
 	s.unsavedAuditEvents.add(s.newAuditEvent(ctx, ref, nil, event))
 	if err := s.flushAuditQueue(ctx); err != nil {
 		s.vault.Logger().Warn("failed to write an audit event; will retry", ref.Noun(), ref.Name, "error", err)
 	}
 }
 
-// An eventQueue holds audit events that no entry stores, until storage accepts them.
-type eventQueue struct {
+// An auditEventQueue holds audit events that no entry stores, until storage accepts them.
+type auditEventQueue struct {
 	mu     sync.Mutex
 	events []account.AuditEvent
 }
 
-func (q *eventQueue) add(events ...account.AuditEvent) {
+func (q *auditEventQueue) add(events ...account.AuditEvent) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.events = append(q.events, events...)
 }
 
-func (q *eventQueue) take() (events []account.AuditEvent) {
+func (q *auditEventQueue) take() (events []account.AuditEvent) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	events = q.events
@@ -119,7 +119,7 @@ func (q *eventQueue) take() (events []account.AuditEvent) {
 	return events
 }
 
-// flushAuditQueue stores the queued events. After a failure they stay queued for ProbeStorage and ReadAudit.
+// flushAuditQueue stores the queued events. After a failure they stay queued for RunStorageProbeLoop and ReadAudit.
 func (s *Store) flushAuditQueue(ctx context.Context) error {
 	events := s.unsavedAuditEvents.take()
 	err := s.storeAuditEvents(ctx, events...)

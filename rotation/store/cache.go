@@ -17,14 +17,14 @@ const maxTombstones = 10_000
 
 // Cache is an in-memory copy of the mount, without secrets. It is loaded once, and updated after each write to storage.
 type Cache struct {
-	disk     disk
+	disk     jsonStorage
 	logError func(text string, args ...any)
 
-	credentialReads   usage
-	integrationCounts integrationCounter
+	credentialReads      readTracker
+	stateAndAccessCounts stateAndAccessCounter
 
-	loading      chan struct{} // a lock, held during a load
-	reloadNeeded chan struct{} // signals that cached data was invalidated and must be loaded again
+	loadSemaphore chan struct{} // a lock, held during a load
+	reloadNeeded  chan struct{} // signals that cached data was invalidated and must be loaded again
 
 	mu                    sync.RWMutex
 	loaded                bool
@@ -35,16 +35,16 @@ type Cache struct {
 	stale                map[string]int64
 	keyInvalidationCount int64
 	mountData
-	lastPodLogins podLogins
+	lastPodLogins loginResultsByPod
 	// writeFailing is set if the last write to storage failed. recordWriteFailed lists the integrations whose last record was not stored.
 	writeFailing      bool
 	recordWriteFailed map[string]bool
 	// revision numbers the changes, so that a status report can list only those since an earlier report. epoch is a random ID that is
 	// replaced when earlier revisions become unusable.
-	epoch    string
-	revision int64
-	deleted  map[string]int64
-	changes  []change // sorted by revision; superseded changes may be removed
+	epoch             string
+	revision          int64
+	deletionRevisions map[string]int64
+	changes           []change // sorted by revision; superseded changes may be removed
 }
 
 // A change records the revision at which an integration was modified or deleted.
@@ -79,12 +79,12 @@ type checkResults struct {
 	Record        account.Record
 	standbyRecord *account.Record // the standby account's check results, or nil
 	TokenRecord   *account.Record // the results of token checks, or nil
-	// readers lists the clients that had read the password when the record was last stored.
-	readers    []Reader
-	tokenRead  time.Time // when a token was last read, as of the last stored record
-	ReadsSince time.Time
-	Roles      account.Roles
-	Recent     account.History // the latest events, which have not been moved to the history entry yet
+	// passwordReaders lists the clients that had read the password when the record was last stored.
+	passwordReaders []PasswordReader
+	tokenRead       time.Time // when a token was last read, as of the last stored record
+	ReadsSince      time.Time
+	Roles           account.Roles
+	RecentEvents    account.History // the latest events, which have not been moved to the history entry yet
 }
 
 func (r checkResults) standby() account.Record {
@@ -132,7 +132,7 @@ func (c *Cache) SnapshotOfAccount(user account.ID) (account.Snapshot, bool) {
 	defer c.mu.RUnlock()
 	name := c.owners[user]
 	if k, found := c.integrations[name]; found {
-		for _, s := range c.unvalidatedSnapshot(name, &k).Accounts() {
+		for _, s := range c.partialSnapshot(name, &k).Accounts() {
 			if s.Integration.Account() == user {
 				return s, true
 			}
@@ -151,8 +151,8 @@ func (c *Cache) Integration(name string) (CachedIntegration, bool) {
 
 // snapshotOf combines an integration with its policy, ledgers and references. The caller must hold c.mu.
 func (c *Cache) snapshotOf(name string, k CachedIntegration) account.Snapshot {
-	snapshot := c.unvalidatedSnapshot(name, &k)
-	snapshot.ValidationMessages = ruleViolationMessages(c, name, k.Entry)
+	snapshot := c.partialSnapshot(name, &k)
+	snapshot.RuleViolationMessages = ruleViolationMessages(c, name, k.Entry)
 	snapshot.StorageFailing = c.writeFailing || c.recordWriteFailed[name]
 	if directory := c.directories[k.Entry.Directory].Entry; directory.Kind == oracle.FusionDirectory {
 		snapshot.DirectoryPassword = c.directoryPolicyLocked(directory).ExpiryTimes(directory.EffectivePasswordSetTime())
@@ -173,10 +173,10 @@ func (c *Cache) tokenAccess(name string, k CachedIntegration) *account.TokenAcce
 	if k.Entry.Signer != "" {
 		access.SignerName = k.Entry.Signer
 		access.Signer = c.signers[k.Entry.Signer].ToAccount()
-		access.NotServed = CheckSignerServes(access.Signer, name, k.Entry, k.Entry.Username)
+		access.NotServedErr = CheckSignerServes(access.Signer, name, k.Entry, k.Entry.Username)
 	}
 	if k.Entry.Standby != nil {
-		access.StandbyNotServed = CheckSignerServes(access.Signer, name, k.Entry, k.Entry.Standby.Username)
+		access.StandbyNotServedErr = CheckSignerServes(access.Signer, name, k.Entry, k.Entry.Standby.Username)
 	}
 	if k.TokenRecord != nil {
 		access.Record = *k.TokenRecord
@@ -184,12 +184,12 @@ func (c *Cache) tokenAccess(name string, k CachedIntegration) *account.TokenAcce
 	return &access
 }
 
-// singleAccountSnapshot returns the snapshot of one account of an integration, with its policy, its ledger, and whether its directory may
+// snapshotOfSide returns the snapshot of one account of an integration, with its policy, its ledger, and whether its directory may
 // serve it. The caller must hold c.mu.
-func (c *Cache) singleAccountSnapshot(integration account.Integration, entry IntegrationEntry, record account.Record) account.Snapshot {
+func (c *Cache) snapshotOfSide(integration account.Integration, entry IntegrationEntry, record account.Record) account.Snapshot {
 	policy, found := c.policyLocked(entry.Policy)
 	if !found {
-		policy = account.DefaultPolicy() // the stored policy is damaged; Snapshot.ValidationMessages reports this
+		policy = account.DefaultPolicy() // the stored policy is damaged; Snapshot.RuleViolationMessages reports this
 	}
 	policy.DisableAutomatedRotation = policy.DisableAutomatedRotation || entry.NoAutoRotate
 
@@ -197,8 +197,8 @@ func (c *Cache) singleAccountSnapshot(integration account.Integration, entry Int
 		directory := cached.Entry.ToAccount(entry.Directory)
 		integration.DirectoryID = cached.Entry.ID
 		integration.DirectoryKind = cached.Entry.Kind
-		integration.NotServedErr = directory.Serves(integration.Name, integration.Username, entry.ServerURL)
-		integration.ForeignPodErr = directory.PermitsAddress(entry.ServerURL)
+		integration.NotServedErr = directory.CheckIntegrationAllowed(integration.Name, integration.Username, entry.ServerURL)
+		integration.ForeignPodErr = directory.CheckAddressAllowed(entry.ServerURL)
 		integration.DirectoryState = cached.Health.StateOf(directory)
 	}
 	integration.Rotation.UserSharedWithDirectory = c.anyAccountSharedLocked(entry.Accounts())
@@ -242,8 +242,8 @@ func (c *Cache) Config() Config {
 	return c.config
 }
 
-// Names returns the sorted names of all integrations.
-func (c *Cache) Names() []string {
+// IntegrationNames returns the sorted names of all integrations.
+func (c *Cache) IntegrationNames() []string {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	return sortedKeys(c.integrations)
@@ -282,7 +282,7 @@ func (c *Cache) markChangedLocked(names []string) {
 func (c *Cache) advanceRevision(name string) int64 {
 	c.writes++
 	c.revision++
-	if len(c.changes) > 2*(len(c.integrations)+len(c.deleted))+spareChanges {
+	if len(c.changes) > 2*(len(c.integrations)+len(c.deletionRevisions))+spareChanges {
 		c.changes = slices.DeleteFunc(c.changes, func(old change) bool { return c.revisionOf(old.name) != old.revision })
 	}
 	c.changes = append(c.changes, change{c.revision, name})
@@ -294,7 +294,7 @@ const spareChanges = 1000
 
 // revisionOf returns the last revision of an existing or deleted integration.
 func (c *Cache) revisionOf(name string) int64 {
-	return max(c.integrations[name].revision, c.deleted[name])
+	return max(c.integrations[name].revision, c.deletionRevisions[name])
 }
 
 // namesChangedSince returns the integrations that changed after revision, without duplicates. The caller must hold c.mu.
@@ -321,12 +321,12 @@ func (c *Cache) NamesWithToken() []string {
 	return c.NamesWith(IntegrationEntry.HasTokens)
 }
 
-// unvalidatedSnapshot combines an integration with its policy, ledgers and references. Unlike snapshotOf, it omits
-// ValidationMessages, StorageFailing, DirectoryPassword and Usage, which are needed only to judge the state.
-func (c *Cache) unvalidatedSnapshot(name string, k *CachedIntegration) account.Snapshot {
-	snapshot := c.singleAccountSnapshot(k.Entry.ToAccount(name), k.Entry, k.Record)
+// partialSnapshot combines an integration with its policy, ledgers and references. Unlike snapshotOf, it omits
+// RuleViolationMessages, StorageFailing, DirectoryPassword and Usage, which are needed only to judge the state.
+func (c *Cache) partialSnapshot(name string, k *CachedIntegration) account.Snapshot {
+	snapshot := c.snapshotOfSide(k.Entry.ToAccount(name), k.Entry, k.Record)
 	if k.Entry.Standby != nil {
-		snapshot.Standby = new(c.singleAccountSnapshot(k.Entry.standbyToAccount(name), k.Entry, k.standby()))
+		snapshot.Standby = new(c.snapshotOfSide(k.Entry.standbyToAccount(name), k.Entry, k.standby()))
 	}
 	snapshot.Token = c.tokenAccess(name, *k)
 	return snapshot
@@ -341,10 +341,10 @@ func sortedKeys[V any](m map[string]V) []string {
 // PodEndpoint returns the connection settings for an integration's pod.
 func (c *Cache) PodEndpoint(entry IntegrationEntry) oracle.Endpoint {
 	return oracle.Endpoint{
-		ServerURL:     entry.ServerURL,
-		CACert:        entry.CACert,
-		AllowedHosts:  c.Config().AllowedHosts,
-		Timeout:       entry.Timeout,
-		RetryAttempts: entry.RetryAttempts,
+		ServerURL:         entry.ServerURL,
+		CACert:            entry.CACert,
+		AllowedHosts:      c.Config().AllowedHosts,
+		Timeout:           entry.Timeout,
+		MaxRequestRetries: entry.MaxRequestRetries,
 	}
 }

@@ -168,7 +168,7 @@ func editIntegration(name string, change func(*CachedIntegration)) cacheEdit {
 		for _, user := range held {
 			c.owners[user] = name
 		}
-		delete(c.deleted, name)
+		delete(c.deletionRevisions, name)
 		return []Reference{IntegrationRef(name)}
 	}
 }
@@ -177,14 +177,14 @@ func removeIntegration(name string) cacheEdit {
 	return func(c *Cache) []Reference {
 		if k, found := c.integrations[name]; found {
 			delete(c.integrations, name)
-			delete(c.lastPodLogins.reportedLoginsEnded, name)
+			delete(c.lastPodLogins.loginsEndedURLByIntegration, name)
 			c.markChangedLocked(indexSignedUsers(c.signedUsers, name, k.Entry.signedUsers(), nil))
 			c.releaseClaimsExcept(name, k.Entry.Accounts(), nil)
-			if len(c.deleted) >= maxTombstones {
+			if len(c.deletionRevisions) >= maxTombstones {
 				c.epoch = rand.Text()[:8]
-				c.deleted = map[string]int64{}
+				c.deletionRevisions = map[string]int64{}
 			}
-			c.deleted[name] = c.advanceRevision(name)
+			c.deletionRevisions[name] = c.advanceRevision(name)
 		}
 
 		return []Reference{IntegrationRef(name)}

@@ -19,20 +19,20 @@ const maxLoads = 3
 // Load reads the mount from storage unless the cache is current. Concurrent callers share one load. The old contents stay available
 // until the load is complete.
 func (c *Cache) Load(ctx context.Context) error {
-	if c.isLoaded() {
+	if c.isUpToDate() {
 		return nil
 	}
 
 	select {
-	case c.loading <- struct{}{}:
-		defer func() { <-c.loading }()
+	case c.loadSemaphore <- struct{}{}:
+		defer func() { <-c.loadSemaphore }()
 	case <-ctx.Done():
 		return fmt.Errorf("wait until the mount is read from storage: %w", context.Cause(ctx))
 	}
 
 	// A write during a load makes the loaded data outdated. The data is then discarded, and the load starts over.
 	for range maxLoads {
-		if c.isLoaded() { // the caller that held c.loading before may have done the work
+		if c.isUpToDate() { // the caller that held c.loading before may have done the work
 			return nil
 		}
 
@@ -56,7 +56,7 @@ func (c *Cache) Load(ctx context.Context) error {
 	return errors.New("read the mount from storage: it is written to all the time; try again")
 }
 
-func (c *Cache) isLoaded() bool {
+func (c *Cache) isUpToDate() bool {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	return c.loaded && len(c.stale) == 0
@@ -90,7 +90,7 @@ func (c *Cache) LoadCount() int64 {
 // snapshot built from old or default values.
 func (c *Cache) SnapshotWithoutFullLoad(ctx context.Context, name string, entry IntegrationEntry) (snapshot account.Snapshot, err error) {
 	source := c
-	if !c.isLoaded() {
+	if !c.isUpToDate() {
 		partial := newCache(c.disk, c.logError)
 		if err = partial.loadReferences(ctx, entry); err == nil {
 			source = partial
@@ -98,12 +98,12 @@ func (c *Cache) SnapshotWithoutFullLoad(ctx context.Context, name string, entry 
 	}
 	source.mu.RLock()
 	defer source.mu.RUnlock()
-	return source.unvalidatedSnapshot(name, &CachedIntegration{Entry: entry}), err
+	return source.partialSnapshot(name, &CachedIntegration{Entry: entry}), err
 }
 
 // RecordOf returns the record of an integration's current account. If the cache is outdated, RecordOf reads only that record.
 func (c *Cache) RecordOf(ctx context.Context, name string) (account.Record, error) {
-	if c.isLoaded() {
+	if c.isUpToDate() {
 		cached, _ := c.Integration(name)
 		return cached.Record, nil
 	}
@@ -155,7 +155,7 @@ func (c *Cache) install(fresh mountData, before, invalidations int64) bool {
 
 	c.mountData = fresh
 	c.loaded = c.fullInvalidationCount == invalidations
-	c.lastPodLogins = podLogins{}
+	c.lastPodLogins = loginResultsByPod{}
 	for name, k := range c.integrations {
 		c.lastPodLogins.recordIntegrationLogins(name, k)
 	}
@@ -163,7 +163,7 @@ func (c *Cache) install(fresh mountData, before, invalidations int64) bool {
 	c.loads++
 	c.epoch = rand.Text()[:8]
 	c.revision = 0
-	c.deleted = map[string]int64{}
+	c.deletionRevisions = map[string]int64{}
 	c.changes = nil
 	return true
 }
@@ -228,14 +228,14 @@ func signal(to chan<- struct{}) {
 	}
 }
 
-func newCache(d disk, logError func(string, ...any)) *Cache {
+func newCache(d jsonStorage, logError func(string, ...any)) *Cache {
 	return &Cache{
 		disk:              d,
 		logError:          logError,
 		mountData:         emptyMount(),
-		deleted:           map[string]int64{},
+		deletionRevisions: map[string]int64{},
 		recordWriteFailed: map[string]bool{},
-		loading:           make(chan struct{}, 1),
+		loadSemaphore:     make(chan struct{}, 1),
 		reloadNeeded:      make(chan struct{}, 1),
 	}
 }
@@ -307,12 +307,12 @@ func (c *Cache) readKey(ctx context.Context, key string) (cacheEdit, error) {
 			return setDirectory(name, nil), err
 		}
 
-		var health healthEntry
+		var health directoryHealthEntry
 		if _, err := c.disk.get(ctx, directoryHealthPrefix+name, &health); err != nil && !errors.Is(err, ErrDamaged) {
 			return nil, err
 		}
 		if health.DirectoryID != entry.ID { // left behind by a deleted directory of this name
-			health = healthEntry{}
+			health = directoryHealthEntry{}
 		}
 		return setDirectory(name, &CachedDirectory{entry, health.Health}), nil
 	case policyPrefix:

@@ -111,9 +111,9 @@ func (s *Store) WaitForInvalidation(ctx context.Context) bool {
 	}
 }
 
-// RereadFailedWrites reads each integration again a minute after a write of it failed, because Raft may commit a write after
+// RereadFailedWritesLoop reads each integration again a minute after a write of it failed, because Raft may commit a write after
 // it has reported an error. It returns when ctx ends.
-func (s *Store) RereadFailedWrites(ctx context.Context) {
+func (s *Store) RereadFailedWritesLoop(ctx context.Context) {
 	for {
 		select {
 		case <-s.creds.writeFailed:

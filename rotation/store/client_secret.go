@@ -32,8 +32,8 @@ type ClientEntry struct {
 // HasTokens reports whether the integration has a signer or a client secret.
 func (e IntegrationEntry) HasTokens() bool { return e.Signer != "" || e.Client != nil }
 
-// ClientRevision returns the revision of the client secret, or "" if there is none.
-func (e IntegrationEntry) ClientRevision() string {
+// ClientSecretRevision returns the revision of the client secret, or "" if there is none.
+func (e IntegrationEntry) ClientSecretRevision() string {
 	if e.Client == nil {
 		return ""
 	}
@@ -64,12 +64,12 @@ func (c *ClientEntry) toAccount() *account.ClientSecretInfo {
 	if c == nil {
 		return nil
 	}
-	return &account.ClientSecretInfo{ConfigRevision: c.Revision, DomainURL: c.DomainURL, SecretSet: c.SetTime, FirstStoredAt: c.Age.FirstStoredAt}
+	return &account.ClientSecretInfo{ConfigRevision: c.Revision, DomainURL: c.DomainURL, SecretSetAt: c.SetTime, FirstStoredAt: c.Age.FirstStoredAt}
 }
 
-// updateClientSecretAge sets the audit age of the client secret in next, which is about to replace old. If this write removes or replaces
+// setClientSecretAuditAge sets the audit age of the client secret in next, which is about to replace old. If this write removes or replaces
 // the secret of old, it returns that secret as a former password.
-func (s *Store) updateClientSecretAge(ctx context.Context, name string, old, next *IntegrationEntry) (leaving []account.FormerPassword, err error) {
+func (s *Store) setClientSecretAuditAge(ctx context.Context, name string, old, next *IntegrationEntry) (leaving []account.FormerPassword, err error) {
 	was := old.ClientLogin().PasswordsEntry
 	is := next.ClientLogin().PasswordsEntry
 

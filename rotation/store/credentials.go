@@ -36,7 +36,7 @@ func (step RotationStep) auditEvents(old, next versioned) []account.AuditEvent {
 	case step.result == "": // no rotation result: an operator stated which password is valid, which is audited as a change
 		return changeEvents(old, next, true)
 	}
-	return []account.AuditEvent{{Kind: account.AuditRotation, Actor: step.Actor, Result: step.result, Account: step.username, Reason: step.failure}}
+	return []account.AuditEvent{{Kind: account.AuditRotation, Actor: step.Actor, Result: step.result, Username: step.username, Reason: step.failure}}
 }
 
 // ErrConcurrentChange is returned if another process or an operator changed the passwords during a rotation.
@@ -73,12 +73,12 @@ func (s *Store) LoadCredential(ctx context.Context, owner account.PasswordOwner)
 func (s *Store) credentialOf(owner account.PasswordOwner, entry IntegrationEntry) account.Credential {
 	cred := entry.Rotation.credential(owner, entry.ID, entry.PasswordsEntry, entry.Standby)
 	snapshot := s.cache.SnapshotWithoutCheckResults(owner.Name, entry)
-	cred.RotationMethod = entry.Method()
+	cred.RotationMethod = entry.RotationMethod()
 	cred.Policy = snapshot.Policy
 	cred.Integration = snapshot.Integration
 	cred.ServerURL = entry.ServerURL
 	cred.Endpoint = s.cache.PodEndpoint(entry)
-	cred.Shared = s.cache.anyAccountShared(entry.Accounts()...)
+	cred.UserSharedWithOtherEntry = s.cache.anyAccountShared(entry.Accounts()...)
 
 	// Use the ledger of the account whose password a rotation changes. In a pair, that is the standby.
 	cred.Ledger = snapshot.Ledger
@@ -93,13 +93,13 @@ func (s *Store) credentialOf(owner account.PasswordOwner, entry IntegrationEntry
 
 	// Announce the password change in advance if a proxy may be using the password. Assume that whenever proxy_url is set,
 	// because this node does not learn of a proxy's reads from a Vault standby node.
-	cred.NeedsRotationNotice = entry.ProxyURL != "" || s.cache.credentialReads.stateQueriedRecently(owner.Name, clock.Monotonic())
+	cred.MustPreannounceRotation = entry.ProxyURL != "" || s.cache.credentialReads.passwordStateReadRecently(owner.Name, clock.Monotonic())
 
-	// PasswordServerID names the server that sets the password: the directory if there is one, and otherwise the pod. A verified rotation
+	// PasswordSetterID names the server that sets the password: the directory if there is one, and otherwise the pod. A verified rotation
 	// proves only that passwords set at this server work on the pod, and says nothing about another server.
-	cred.PasswordServerID = entry.ServerURL
+	cred.PasswordSetterID = entry.ServerURL
 	if directory, found := s.cache.Directory(entry.Directory); found {
-		cred.PasswordServerID = directory.Entry.ID + " " + directory.Entry.URL
+		cred.PasswordSetterID = directory.Entry.ID + " " + directory.Entry.URL
 	}
 	return cred
 }
@@ -108,7 +108,7 @@ func (s *Store) credentialOf(owner account.PasswordOwner, entry IntegrationEntry
 func (e IntegrationEntry) matches(loaded account.Credential) bool {
 	sameRotation := e.ID == loaded.OwnerID && e.Rotation.Revision == loaded.Revision
 	sameServer := e.ServerURL == loaded.ServerURL && e.CACert == loaded.Endpoint.CACert
-	sameMethod := e.Method() == loaded.RotationMethod && e.Directory == loaded.Integration.Directory
+	sameMethod := e.RotationMethod() == loaded.RotationMethod && e.Directory == loaded.Integration.Directory
 	if !sameRotation || !sameServer || !sameMethod {
 		return false
 	}
@@ -125,8 +125,8 @@ func (e IntegrationEntry) matches(loaded account.Credential) bool {
 	return sameLogin(e.PasswordsEntry, loaded.Current)
 }
 
-// withPasswords returns a copy of the entry with the passwords and the rotation state taken from cred.
-func (e IntegrationEntry) withPasswords(cred account.Credential, now time.Time) IntegrationEntry {
+// withPasswordsAndRotation returns a copy of the entry with the passwords and the rotation state taken from cred.
+func (e IntegrationEntry) withPasswordsAndRotation(cred account.Credential, now time.Time) IntegrationEntry {
 	next := e.Clone()
 	if next.Standby != nil && next.Username != cred.Current.Username {
 		next.PasswordsEntry, *next.Standby = *next.Standby, next.PasswordsEntry
@@ -135,15 +135,15 @@ func (e IntegrationEntry) withPasswords(cred account.Credential, now time.Time) 
 		}
 	}
 
-	next.PasswordsEntry = next.with(cred.Current)
+	next.PasswordsEntry = next.withAccountPasswords(cred.Current)
 	if next.Standby != nil && cred.Standby != nil {
-		*next.Standby = next.Standby.with(*cred.Standby)
+		*next.Standby = next.Standby.withAccountPasswords(*cred.Standby)
 	}
 
 	next.Rotation = next.Rotation.withStateFrom(cred)
 	if next.Username != e.Username || !next.Password.Equal(e.Password) {
 		next.CredentialVersion++
-		next.BecameCurrent = e.Rotation.progress().NewPasswordServedSince(now)
+		next.CredentialStoredAt = e.Rotation.progress().NewPasswordServedSince(now)
 	}
 
 	next.Revision++
@@ -162,7 +162,7 @@ func (s *Store) recordStepResults(
 	if entry.Standby != nil && entry.Username != oldEntry.Username {
 		records.Record = oldCached.standby()
 		records.checkResults = records.withStandby(oldCached.Record)
-		records.Record.Reported = oldCached.Record.Reported
+		records.Record.ReportedState = oldCached.Record.ReportedState
 	}
 
 	// Judge the old state by the old ledger, so that temporary states during the rotation do not appear in the history.
@@ -175,8 +175,8 @@ func (s *Store) recordStepResults(
 
 	records.Entry = entry
 	if step.Verification != nil {
-		records = s.cache.withVerification(name, records, step)
-		if entry.Standby != nil && records.standby().Failures > 0 {
+		records = s.cache.withVerificationRecorded(name, records, step)
+		if entry.Standby != nil && records.standby().InconclusiveCheckCount > 0 {
 			// The standby's login was inconclusive, so make the current account's check due at once.
 			records.Record.NextCheckSlot = step.At
 		}
@@ -184,20 +184,20 @@ func (s *Store) recordStepResults(
 
 	after := s.cache.SnapshotOfCached(name, records)
 	after.Record = after.EffectiveRecord()
-	after.Record.Reported = account.StateAfter(before, after, step.At)
+	after.Record.ReportedState = account.StateAfter(before, after, step.At)
 
 	// A new password or a new failure gets a history event, even if the state stays the same.
 	newFailure := step.Failed && oldEntry.Rotation.LastError != entry.Rotation.LastError
 	if step.PasswordRotated || newFailure {
-		after.Record.Reported = after.Record.Reported.WithForcedEvent(before, step.At)
+		after.Record.ReportedState = after.Record.ReportedState.WithForcedEvent(before, step.At)
 	}
 
 	change := account.RecordUpdate{
-		At:      step.At,
-		Kind:    step.Kind,
-		Actor:   step.Actor,
-		Result:  step.result,
-		Account: step.username,
+		At:             step.At,
+		Kind:           step.Kind,
+		Actor:          step.Actor,
+		RotationResult: step.result,
+		Username:       step.username,
 	}
 	results, err := tx.writeRecords(ctx, before, after, change)
 	if err != nil {
@@ -212,8 +212,8 @@ func (s *Store) recordStepResults(
 	return nil
 }
 
-// withVerification returns a copy of k in which the tested account's record includes step.Verification.
-func (c *Cache) withVerification(name string, k CachedIntegration, step RotationStep) CachedIntegration {
+// withVerificationRecorded returns a copy of k in which the tested account's record includes step.Verification.
+func (c *Cache) withVerificationRecorded(name string, k CachedIntegration, step RotationStep) CachedIntegration {
 	snapshot := c.SnapshotOfCached(name, k)
 	if step.Side == account.SideStandby && snapshot.Standby != nil {
 		other := *snapshot.Standby
@@ -263,13 +263,13 @@ func (s *Store) directoryCredentialOf(owner account.PasswordOwner, entry Directo
 		cred.RotationMethod = account.MethodSelf
 	}
 
-	cred.Directory = entry.ToAccount(owner.Name)
-	cred.Directory.LookupDirectoryID = s.cache.watchingDirectoryID(cred.Directory.Account())
+	cred.OwningDirectory = entry.ToAccount(owner.Name)
+	cred.OwningDirectory.LookupDirectoryID = s.cache.watchingDirectoryID(cred.OwningDirectory.Account())
 	cred.DirectoryLogin = s.cache.DirectoryLogin(entry)
 	cred.ServerURL = entry.URL
-	cred.Shared = s.cache.anyAccountShared(cred.Directory.Account())
+	cred.UserSharedWithOtherEntry = s.cache.anyAccountShared(cred.OwningDirectory.Account())
 	cred.Endpoint = cred.DirectoryLogin.Endpoint
-	cred.PasswordServerID = entry.URL
+	cred.PasswordSetterID = entry.URL
 	return cred
 }
 
@@ -284,7 +284,7 @@ func (s *Store) SaveCredential(ctx context.Context, loaded, next account.Credent
 	}
 	if step.Kind == account.EventRotation {
 		// Audit the rotation under the Vault entity that began it, because the caller may only be resuming it.
-		ctx = WithActor(ctx, step.Actor, loaded.Progress.Entity)
+		ctx = WithActor(ctx, step.Actor, loaded.Progress.ActorEntity)
 	}
 
 	next.Revision = loaded.Revision + 1
@@ -318,7 +318,7 @@ func (s *Store) saveIntegrationCredential(
 		return loaded, ErrConcurrentChange
 	}
 
-	entry := stored.withPasswords(next, step.At)
+	entry := stored.withPasswordsAndRotation(next, step.At)
 	before, _ := s.cache.Integration(name)
 	if err := tx.writeAudited(ctx, ref, &stored, &entry, step.auditEvents(&stored, &entry)...); err != nil {
 		return loaded, err
@@ -351,7 +351,7 @@ func (s *Store) saveDirectoryCredential(ctx context.Context, tx *EntryWriter, lo
 	}
 
 	sameRotation := stored.ID == loaded.OwnerID && stored.Rotation.Revision == loaded.Revision
-	sameLogin := stored.User == loaded.Current.Username && stored.LoginRevision == loaded.Current.LoginRevision
+	sameLogin := stored.UserOrClientID == loaded.Current.Username && stored.LoginRevision == loaded.Current.LoginRevision
 	sameServer := stored.URL == loaded.ServerURL && stored.CACert == loaded.Endpoint.CACert
 	if !found || !sameRotation || !sameLogin || !sameServer {
 		return loaded, ErrConcurrentChange

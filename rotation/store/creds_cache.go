@@ -19,7 +19,7 @@ type credsCache struct {
 	on              bool
 	lastReadAt      time.Time // time of the last read, accurate to maxReadGap/8
 	entries         map[string]IntegrationEntry
-	changes         int64          // counts writes and invalidations, so that Read does not cache an entry that changed while it was loaded
+	changeCount     int64          // counts writes and invalidations, so that Read does not cache an entry that changed while it was loaded
 	writing         map[string]int // the number of writes in progress, by integration name
 	lastWriteFailed map[string]bool
 	writeFailed     chan struct{} // signals a failed write
@@ -30,7 +30,7 @@ func (s *credsCache) start() {
 	defer s.mu.Unlock()
 	s.on = true
 	s.entries = map[string]IntegrationEntry{}
-	s.changes++
+	s.changeCount++
 }
 
 func (s *credsCache) stop() {
@@ -38,7 +38,7 @@ func (s *credsCache) stop() {
 	defer s.mu.Unlock()
 	s.on = false
 	s.entries = nil
-	s.changes++
+	s.changeCount++
 }
 
 func (s *credsCache) forget() {
@@ -47,14 +47,14 @@ func (s *credsCache) forget() {
 	if s.on {
 		s.entries = map[string]IntegrationEntry{}
 	}
-	s.changes++
+	s.changeCount++
 }
 
 func (s *credsCache) forgetOne(name string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.entries, name)
-	s.changes++
+	s.changeCount++
 }
 
 // maxReadGap is the time without reads after which the cache is cleared. Electing another active Vault node takes at least as long.
@@ -65,8 +65,8 @@ func elapsed(last, now time.Time) time.Duration {
 	return max(now.Sub(last), now.Round(0).Sub(last.Round(0)).Abs())
 }
 
-// recordRead records a read, and clears the cache if the previous read was too long ago.
-func (s *credsCache) recordRead(now time.Time) {
+// clearAfterReadGap records a read, and clears the cache if the previous read was too long ago.
+func (s *credsCache) clearAfterReadGap(now time.Time) {
 	s.mu.RLock()
 	pause := elapsed(s.lastReadAt, now)
 	s.mu.RUnlock()
@@ -79,17 +79,17 @@ func (s *credsCache) recordRead(now time.Time) {
 
 	if s.on && elapsed(s.lastReadAt, now) >= maxReadGap {
 		s.entries = map[string]IntegrationEntry{}
-		s.changes++
+		s.changeCount++
 	}
 	s.lastReadAt = now
 }
 
 // Read returns a cached entry, or loads and caches it. The caller must not modify the entry.
 func (s *credsCache) Read(ctx context.Context, name string, load func(context.Context, string) (IntegrationEntry, error)) (IntegrationEntry, error) {
-	s.recordRead(clock.Monotonic())
+	s.clearAfterReadGap(clock.Monotonic())
 	s.mu.RLock()
 	entry, found := s.entries[name]
-	before := s.changes
+	before := s.changeCount
 	s.mu.RUnlock()
 
 	if found {
@@ -104,7 +104,7 @@ func (s *credsCache) Read(ctx context.Context, name string, load func(context.Co
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	if s.on && s.changes == before && s.writing[name] == 0 && !s.lastWriteFailed[name] {
+	if s.on && s.changeCount == before && s.writing[name] == 0 && !s.lastWriteFailed[name] {
 		s.entries[name] = entry.withOnlyServedSecrets()
 	}
 	return entry, nil
@@ -123,13 +123,13 @@ func (e IntegrationEntry) withOnlyServedSecrets() IntegrationEntry {
 }
 
 // WithConfirmedPassword returns the entry to serve to a reader without watch, which cannot be told to wait. While the engine gives the pod
-// time to accept a new password that Oracle has confirmed, the result has that password, and the CredentialVersion and BecameCurrent that
+// time to accept a new password that Oracle has confirmed, the result has that password, and the CredentialVersion and CredentialStoredAt that
 // it will be stored with. Otherwise the result is e.
 func (e IntegrationEntry) WithConfirmedPassword() IntegrationEntry {
 	if progress := e.Rotation.progress(); progress.Propagating() {
 		e.Password = e.Rotation.Progress.Password
 		e.CredentialVersion++
-		e.BecameCurrent = progress.NewPasswordServedSince(clock.Now())
+		e.CredentialStoredAt = progress.NewPasswordServedSince(clock.Now())
 	}
 	return e
 }
@@ -155,14 +155,14 @@ func (s *credsCache) beginWrite(name string) {
 	}
 	delete(s.entries, name)
 	s.writing[name]++
-	s.changes++
+	s.changeCount++
 }
 
 func (s *credsCache) endWrite(name string, succeeded bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	s.changes++
+	s.changeCount++
 	s.writing[name]--
 	if s.writing[name] == 0 {
 		delete(s.writing, name)

@@ -8,14 +8,14 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// maxDailyReaders limits the number of names in DailyReaders. When the limit is reached, all names are dropped.
+// maxDailyReaders limits the number of names in ReaderNameCache. When the limit is reached, all names are dropped.
 const maxDailyReaders = 50_000
 
 type readerKey struct{ integration, entity, displayName string }
 
-// DailyReaders caches the names of the clients that read a credential today, so that only a client's first read of the day has to ask Vault
+// ReaderNameCache caches the names of the clients that read a credential today, so that only a client's first read of the day has to ask Vault
 // for the name. The zero value is ready to use.
-type DailyReaders struct {
+type ReaderNameCache struct {
 	mu    sync.Mutex
 	day   time.Time
 	names map[readerKey]string
@@ -23,7 +23,7 @@ type DailyReaders struct {
 
 // RecordReader returns a client's name, and reports whether this is the client's first read of the integration today. On that first read,
 // it calls lookUp to get the name.
-func (d *DailyReaders) RecordReader(integration, entity, displayName string, lookUp func() string) (name string, first bool) {
+func (d *ReaderNameCache) RecordReader(integration, entity, displayName string, lookUp func() string) (name string, first bool) {
 	key := readerKey{integration, entity, displayName}
 	today := clock.Now().Truncate(account.Day)
 	d.mu.Lock()

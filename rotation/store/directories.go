@@ -24,12 +24,12 @@ const directoryRetries = 1
 //	{"storage_version": 1, "id": "YAEJ", "basis": 2, "type": "fusion", "url": "https://pod.example", "user": "VAULT_ADMIN",
 //	 "secret": "Current-1", "logged_in": true, "allowed_usernames": ["API_*"], "timeout": 30000000000, "writes": 4}
 type DirectoryEntry struct {
-	header
+	storageHeader
 	ID                   string               `json:"id"`
 	LoginRevision        int64                `json:"basis"` // increases when a field that affects the login changes
 	Kind                 oracle.DirectoryKind `json:"type"`
 	URL                  string               `json:"url"`
-	User                 string               `json:"user"`   // user name, or client ID
+	UserOrClientID       string               `json:"user"`   // user name, or client ID
 	Secret               secret.Stored        `json:"secret"` // password, or client secret
 	StoredPasswordWorked bool                 `json:"logged_in,omitempty"`
 	AnyPasswordWorked    bool                 `json:"known_user,omitempty"`
@@ -64,7 +64,7 @@ func (e DirectoryEntry) withoutSecret() DirectoryEntry {
 }
 
 // Account returns the ID of the directory's own user.
-func (e DirectoryEntry) Account() account.ID { return account.IDOf(e.User, e.URL) }
+func (e DirectoryEntry) Account() account.ID { return account.IDOf(e.UserOrClientID, e.URL) }
 
 // Passwords returns all stored passwords of the directory's own user.
 func (e DirectoryEntry) Passwords() PasswordsEntry {
@@ -74,7 +74,7 @@ func (e DirectoryEntry) Passwords() PasswordsEntry {
 	}
 
 	return PasswordsEntry{
-		Username:             e.User,
+		Username:             e.UserOrClientID,
 		Password:             e.Secret,
 		LoginRevision:        e.LoginRevision,
 		StoredPasswordWorked: e.StoredPasswordWorked,
@@ -90,7 +90,7 @@ func (e DirectoryEntry) Passwords() PasswordsEntry {
 
 // withPasswords returns a copy of the entry with the passwords and the rotation state taken from cred.
 func (e DirectoryEntry) withPasswords(cred account.Credential) DirectoryEntry {
-	passwords := e.Passwords().with(cred.Current)
+	passwords := e.Passwords().withAccountPasswords(cred.Current)
 	if !passwords.Password.Equal(e.Secret) {
 		e.PasswordSetTime = cred.Current.SetAt
 	}
@@ -130,7 +130,7 @@ func (e DirectoryEntry) ToAccount(name string) account.Directory {
 		LoginRevision:       e.LoginRevision,
 		Kind:                e.Kind,
 		URL:                 e.URL,
-		User:                e.User,
+		UserOrClientID:      e.UserOrClientID,
 		AllowedUsernames:    e.AllowedUsernames,
 		AllowedServerHosts:  e.AllowedServerHosts,
 		AllowedIntegrations: e.AllowedIntegrations,
@@ -147,14 +147,14 @@ func (c *Cache) DirectoryLogin(d DirectoryEntry) oracle.Directory {
 	return oracle.Directory{
 		Kind: d.Kind,
 		Endpoint: oracle.Endpoint{
-			ServerURL:     d.URL,
-			CACert:        d.CACert,
-			AllowedHosts:  c.Config().AllowedHosts,
-			Timeout:       d.Timeout,
-			RetryAttempts: directoryRetries,
-			PingUsesSCIM:  d.Kind == oracle.FusionDirectory,
+			ServerURL:         d.URL,
+			CACert:            d.CACert,
+			AllowedHosts:      c.Config().AllowedHosts,
+			Timeout:           d.Timeout,
+			MaxRequestRetries: directoryRetries,
+			PingUsesSCIM:      d.Kind == oracle.FusionDirectory,
 		},
-		Login: oracle.Login{Username: d.User, Password: d.Secret.Value},
+		Login: oracle.Login{Username: d.UserOrClientID, Password: d.Secret.Value},
 	}
 }
 
@@ -260,7 +260,7 @@ func (s *Store) SaveBackdatedHealth(ctx context.Context, loaded account.Director
 			return nil
 		}
 
-		if err := tx.putOrDeleteKey(ctx, DirectoryRef(name), directoryHealthPrefix+name, &healthEntry{DirectoryID: loaded.ID, Health: next}); err != nil {
+		if err := tx.putOrDeleteKey(ctx, DirectoryRef(name), directoryHealthPrefix+name, &directoryHealthEntry{DirectoryID: loaded.ID, Health: next}); err != nil {
 			return err
 		}
 		if next.State != cached.Health.State {
@@ -341,14 +341,14 @@ func (c *Cache) DirectorySnapshot(name string, k CachedDirectory) account.Snapsh
 
 	return account.Snapshot{
 		Integration: account.Integration{
-			Name:          name,
-			ID:            entry.ID,
-			LoginRevision: entry.LoginRevision,
-			Username:      entry.User,
-			ServerURL:     entry.URL,
-			Rotation:      state,
-			PasswordSet:   entry.EffectivePasswordSetTime(),
-			BecameCurrent: entry.EffectivePasswordSetTime(),
+			Name:               name,
+			ID:                 entry.ID,
+			LoginRevision:      entry.LoginRevision,
+			Username:           entry.UserOrClientID,
+			ServerURL:          entry.URL,
+			Rotation:           state,
+			PasswordSet:        entry.EffectivePasswordSetTime(),
+			CredentialStoredAt: entry.EffectivePasswordSetTime(),
 		},
 		Policy:      c.DirectoryPolicy(entry),
 		Ledger:      c.LedgerOf(entry.Account()),
@@ -361,11 +361,11 @@ func (c *Cache) DirectorySnapshot(name string, k CachedDirectory) account.Snapsh
 func ProbeUser(entry DirectoryEntry) string {
 	for _, pattern := range entry.AllowedUsernames {
 		name := strings.ReplaceAll(pattern, "*", "")
-		if name != "" && !strings.EqualFold(name, entry.User) {
+		if name != "" && !strings.EqualFold(name, entry.UserOrClientID) {
 			return name
 		}
 	}
-	return entry.User
+	return entry.UserOrClientID
 }
 
 // DirectoryLoginFieldNames returns the names of the API fields that hold a directory's user and secret, such as "username" and "password".

@@ -13,7 +13,7 @@ const NoFirstPod = ""
 
 // DirectoryPodAddresses returns the addresses of the pods to which a directory is bound, or to which BindDirectoryPods would bind it.
 func (c *Cache) DirectoryPodAddresses(name string) []string {
-	pods, found := c.initialDirectoryPods(name)
+	pods, found := c.directoryPodsToBind(name)
 	if directory, _ := c.Directory(name); !found {
 		pods = directory.Entry.Pods
 	}
@@ -36,11 +36,11 @@ func (c *Cache) IntegrationsOnForeignPods(name string) (integrations, addresses 
 // BindDirectoryPods stores which pods belong to a directory, unless it already has pods. They are derived from the integrations that use
 // the directory, so call BindDirectoryPods before an integration is written or deleted, and after an integration may have logged in.
 func (s *Store) BindDirectoryPods(ctx context.Context, name string) error {
-	if _, found := s.cache.initialDirectoryPods(name); !found {
+	if _, found := s.cache.directoryPodsToBind(name); !found {
 		return nil
 	}
 	return s.Update(ctx, DirectoryRef(name), func(tx *EntryWriter) error {
-		pods, found := s.cache.initialDirectoryPods(name)
+		pods, found := s.cache.directoryPodsToBind(name)
 		if !found {
 			return nil
 		}
@@ -56,10 +56,10 @@ func (s *Store) TryBindDirectoryPods(ctx context.Context, name string) {
 	}
 }
 
-// initialDirectoryPods returns the pods to store for an identity domain that has none stored, and reports whether they are known yet. If an
+// directoryPodsToBind returns the pods to store for an identity domain that has none stored, and reports whether they are known yet. If an
 // earlier release wrote the directory, they are the addresses of all its integrations. Otherwise the only pod is the address of the first
 // of its integrations that has logged in.
-func (c *Cache) initialDirectoryPods(name string) (pods []string, found bool) {
+func (c *Cache) directoryPodsToBind(name string) (pods []string, found bool) {
 	directory, _ := c.Directory(name)
 	if directory.Entry.Kind != oracle.IdentityDomain || len(directory.Entry.Pods) > 0 {
 		return nil, false
@@ -90,7 +90,7 @@ func (tx *EntryWriter) AddPodToDirectory(ctx context.Context, name, fromURL, toU
 	directory, _ := tx.store.cache.Directory(name)
 	pods := directory.Entry.Pods
 	address := oracle.Host(toURL)
-	fromOwnPod := len(pods) > 0 && directory.Entry.ToAccount(name).PermitsAddress(fromURL) == nil
+	fromOwnPod := len(pods) > 0 && directory.Entry.ToAccount(name).CheckAddressAllowed(fromURL) == nil
 	if !fromOwnPod || slices.Contains(pods, address) {
 		return nil
 	}

@@ -25,14 +25,14 @@ func StorageFailed(err error) bool {
 	return errors.As(err, &failed)
 }
 
-// disk reads and writes JSON entries in Vault's storage.
-type disk struct {
+// jsonStorage reads and writes JSON entries in Vault's storage.
+type jsonStorage struct {
 	storage logical.Storage
 	creds   *credsCache // notified of every write; may be nil
 }
 
 // get reads an entry into target and reports whether it exists.
-func (d disk) get(ctx context.Context, key string, target versioned) (bool, error) {
+func (d jsonStorage) get(ctx context.Context, key string, target versioned) (bool, error) {
 	entry, err := d.storage.Get(ctx, key)
 	if err != nil {
 		return false, fmt.Errorf("read %s from storage: %w", keyDisplayName(key), storageError{err})
@@ -54,14 +54,14 @@ func (d disk) get(ctx context.Context, key string, target versioned) (bool, erro
 }
 
 // putOrDelete stores value, or deletes the key if value is nil.
-func (d disk) putOrDelete(ctx context.Context, key string, value versioned) error {
+func (d jsonStorage) putOrDelete(ctx context.Context, key string, value versioned) error {
 	if value == nil {
 		return d.delete(ctx, key)
 	}
 	return d.put(ctx, key, value)
 }
 
-func (d disk) put(ctx context.Context, key string, value versioned) error {
+func (d jsonStorage) put(ctx context.Context, key string, value versioned) error {
 	value.storedHeader().StorageVersion = passwordStorageVersion
 	if later, is := value.(interface{ minVersion() int }); is {
 		value.storedHeader().StorageVersion = later.minVersion()
@@ -77,14 +77,14 @@ func (d disk) put(ctx context.Context, key string, value versioned) error {
 	return nil
 }
 
-func (d disk) delete(ctx context.Context, key string) error {
+func (d jsonStorage) delete(ctx context.Context, key string) error {
 	if err := d.creds.write(key, func() error { return d.storage.Delete(ctx, key) }); err != nil {
 		return fmt.Errorf("delete %s from storage: %w", keyDisplayName(key), storageError{err})
 	}
 	return nil
 }
 
-func (d disk) list(ctx context.Context, prefix string) ([]string, error) {
+func (d jsonStorage) list(ctx context.Context, prefix string) ([]string, error) {
 	names, err := d.storage.List(ctx, prefix)
 	if err != nil {
 		return nil, fmt.Errorf("list %s in storage: %w", keyDisplayName(prefix), storageError{err})
@@ -92,7 +92,7 @@ func (d disk) list(ctx context.Context, prefix string) ([]string, error) {
 	return names, nil
 }
 
-func (d disk) loadLedger(ctx context.Context, user account.ID) (lockout.Ledger, error) {
+func (d jsonStorage) loadLedger(ctx context.Context, user account.ID) (lockout.Ledger, error) {
 	var entry ledgerEntry
 	_, err := d.get(ctx, ledgerKey(user), &entry)
 	return entry.Ledger, err

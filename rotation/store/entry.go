@@ -8,22 +8,22 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// Kind is the type of a stored entry. Its value is the prefix of the storage key.
-type Kind string
+// EntryKind is the type of a stored entry. Its value is the prefix of the storage key.
+type EntryKind string
 
 // The kinds of entry.
 const (
-	KindIntegration Kind = integrationPrefix
-	KindDirectory   Kind = directoryPrefix
-	KindSigner      Kind = signerPrefix
-	KindPolicy      Kind = policyPrefix
-	kindConfig      Kind = configKey
-	kindMove        Kind = movePrefix
-	kindClient      Kind = "client/" // an OAuth client; such a reference only names a lock, and nothing is stored under it
+	KindIntegration EntryKind = integrationPrefix
+	KindDirectory   EntryKind = directoryPrefix
+	KindSigner      EntryKind = signerPrefix
+	KindPolicy      EntryKind = policyPrefix
+	kindConfig      EntryKind = configKey
+	kindMove        EntryKind = movePrefix
+	kindClient      EntryKind = "client/" // an OAuth client; such a reference only names a lock, and nothing is stored under it
 )
 
 // newEntry returns the value into which an entry of this kind is decoded.
-func (k Kind) newEntry() versioned {
+func (k EntryKind) newEntry() versioned {
 	switch k {
 	case KindIntegration:
 		return &IntegrationEntry{}
@@ -42,7 +42,7 @@ func (k Kind) newEntry() versioned {
 
 // Reference identifies a stored entry.
 type Reference struct {
-	Kind Kind
+	Kind EntryKind
 	Name string
 }
 
@@ -164,7 +164,7 @@ func PolicyRef(name string) Reference { return Reference{KindPolicy, name} }
 // ParseLabel is the inverse of Reference.Label.
 func ParseLabel(label string) Reference {
 	if i := strings.IndexByte(label, '/'); i >= 0 {
-		return Reference{Kind(label[:i+1]), label[i+1:]}
+		return Reference{EntryKind(label[:i+1]), label[i+1:]}
 	}
 	return IntegrationRef(label)
 }

@@ -142,7 +142,7 @@ func Labels(refs []Reference) []string {
 
 func (c *Cache) findLocked(match func(Entry) bool) []Reference {
 	var found []Reference
-	add := func(prefix Kind, name string, entry Entry) {
+	add := func(prefix EntryKind, name string, entry Entry) {
 		if match(entry) {
 			found = append(found, Reference{prefix, name})
 		}
@@ -207,10 +207,10 @@ func ruleViolationMessages(c *Cache, name string, entry IntegrationEntry) []stri
 	for _, user := range entry.signedUsers() {
 		report(checkUserNotTaken(name, c.signedUsers[user]...))
 	}
-	if entry.Signer != "" && !entry.EnforcesSignerPod { // with EnforcesSignerPod, CheckSignerServes refuses the token instead
-		report(c.signers[entry.Signer].Signer.PermitsAddress(entry.ServerURL))
+	if entry.Signer != "" && !entry.MustMatchSignerPod { // with MustMatchSignerPod, CheckSignerServes refuses the token instead
+		report(c.signers[entry.Signer].Signer.CheckAddressAllowed(entry.ServerURL))
 	}
-	return append(messages, sharedClientMessages(c, entry)...)
+	return append(messages, directorySharesClientWarnings(c, entry)...)
 }
 
 func refersTo(ref Reference) func(Entry) bool {

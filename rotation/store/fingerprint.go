@@ -15,7 +15,7 @@ import (
 
 // fingerprinter hashes passwords for the login ledger. It uses a secret key, so that a leaked ledger does not help to guess a password.
 type fingerprinter struct {
-	disk        disk
+	disk        jsonStorage
 	keyLoadLock chan struct{} // a lock, held while the key is read or created
 
 	mu              sync.Mutex

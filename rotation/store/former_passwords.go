@@ -10,18 +10,18 @@ import (
 )
 
 // A password that was removed from an integration keeps its age, in case somebody stores it again. The write that removes it puts its
-// fingerprint and age into the audit event. When that event is copied to the audit record, the age is also stored in a formerPasswordEntry
+// fingerprint and age into the audit event. When that event is copied to the audit record, the age is also stored in a formerPasswordAgeEntry
 // under the fingerprint, where it can be found without a search. That entry is deleted together with the event. The entry of a client
 // secret is never deleted, because no login ledger remembers earlier secrets, and automation such as a playbook may keep sending an
 // outdated secret for years.
 
-// A formerPasswordEntry holds the age of a password that was removed from an integration. Its key is former_password/ followed by the
+// A formerPasswordAgeEntry holds the age of a password that was removed from an integration. Its key is former_password/ followed by the
 // password's fingerprint:
 //
 //	{"storage_version": 1, "age": {"held_since": "2026-12-05T09:00:00Z", "source": "engine"},
 //	 "event_id": "2027-01-04/090000.000000000-0000000d-EBIRXV"}
-type formerPasswordEntry struct {
-	header
+type formerPasswordAgeEntry struct {
+	storageHeader
 	Age     account.AuditAge `json:"age"`
 	EventID string           `json:"event_id"` // the last event in which the password left an integration
 }
@@ -43,23 +43,23 @@ func (s *Store) IsFormerPassword(ctx context.Context, p PasswordsEntry) (bool, e
 		return false, err
 	}
 
-	found, err := s.disk.get(ctx, formerPasswordKey(fingerprint), &formerPasswordEntry{})
+	found, err := s.disk.get(ctx, formerPasswordKey(fingerprint), &formerPasswordAgeEntry{})
 	if StorageFailed(err) {
 		return false, err
 	}
 	return found, nil
 }
 
-// formerAge returns the age that p's password had when it was last removed from an integration, or zero if no removal is known. The
+// ageAtLastRemoval returns the age that p's password had when it was last removed from an integration, or zero if no removal is known. The
 // argument recent holds the audit events that are stored in the integration's entry.
-func (s *Store) formerAge(ctx context.Context, p *PasswordsEntry, recent []account.AuditEvent) (account.AuditAge, error) {
+func (s *Store) ageAtLastRemoval(ctx context.Context, p *PasswordsEntry, recent []account.AuditEvent) (account.AuditAge, error) {
 	fingerprint, err := s.fingerprintOnAnyPod(ctx, p)
 	if err != nil {
 		return account.AuditAge{}, err
 	}
 
 	// Search the entry's own events first. After a crash they may be missing from the audit record, and then the passwords that they
-	// removed have no formerPasswordEntry yet.
+	// removed have no formerPasswordAgeEntry yet.
 	for _, event := range slices.Backward(recent) {
 		for _, former := range event.FormerPasswords {
 			if former.Fingerprint == fingerprint && event.Time.After(s.auditCutoff()) {
@@ -68,17 +68,17 @@ func (s *Store) formerAge(ctx context.Context, p *PasswordsEntry, recent []accou
 		}
 	}
 
-	var entry formerPasswordEntry
+	var entry formerPasswordAgeEntry
 	if _, err := s.disk.get(ctx, formerPasswordKey(fingerprint), &entry); StorageFailed(err) {
 		return account.AuditAge{}, err
 	}
 	return entry.Age, nil
 }
 
-// saveFormerPasswords stores the ages of the passwords that left an integration in this event.
-func (s *Store) saveFormerPasswords(ctx context.Context, event account.AuditEvent) error {
+// saveFormerPasswordAges stores the ages of the passwords that left an integration in this event.
+func (s *Store) saveFormerPasswordAges(ctx context.Context, event account.AuditEvent) error {
 	for _, former := range event.FormerPasswords {
-		entry := formerPasswordEntry{Age: former.Age, EventID: event.ID}
+		entry := formerPasswordAgeEntry{Age: former.Age, EventID: event.ID}
 		if err := s.disk.putOrDelete(ctx, formerPasswordKey(former.Fingerprint), &entry); err != nil {
 			return err
 		}
@@ -86,8 +86,8 @@ func (s *Store) saveFormerPasswords(ctx context.Context, event account.AuditEven
 	return nil
 }
 
-// deleteFormerPasswords deletes what saveFormerPasswords stored for an event, unless a later event has stored it again.
-func (s *Store) deleteFormerPasswords(ctx context.Context, eventID string) error {
+// deleteFormerPasswordAges deletes what saveFormerPasswordAges stored for an event, unless a later event has stored it again.
+func (s *Store) deleteFormerPasswordAges(ctx context.Context, eventID string) error {
 	var audit auditEntry
 	if _, err := s.disk.get(ctx, auditPrefix+eventID, &audit); StorageFailed(err) {
 		return err
@@ -99,7 +99,7 @@ func (s *Store) deleteFormerPasswords(ctx context.Context, eventID string) error
 
 	for _, former := range audit.Event.FormerPasswords {
 		key := formerPasswordKey(former.Fingerprint)
-		var entry formerPasswordEntry
+		var entry formerPasswordAgeEntry
 		_, err := s.disk.get(ctx, key, &entry)
 		switch {
 		case errors.Is(err, ErrDamaged): // a damaged entry is useless, so delete it

@@ -51,7 +51,7 @@ func WithFormerUsers(old, next IntegrationEntry, now time.Time) IntegrationEntry
 	// user that may belong to somebody else, so that the engine does not reset its password.
 	users := old.FormerUsers()
 	existed := old.ID != ""
-	retiredMayWork := old.PasswordRetired() && !old.OldPasswordsInvalidated && !old.UserForgottenByOperator
+	retiredMayWork := old.PasswordRetired() && !old.OldPasswordsInvalidated && !old.PasswordResetWaived
 	if existed && (!old.NoPassword || retiredMayWork) {
 		users = append(users, account.FormerUser{Username: old.Username, RemovedAt: now, ReplacedOnServerURL: old.ServerURL})
 	}
@@ -83,8 +83,8 @@ func WithFormerUsers(old, next IntegrationEntry, now time.Time) IntegrationEntry
 	// What is known about a retired password applies only while the same account stays without a password.
 	if !next.NoPassword || next.Account() != old.Account() {
 		next.OldPasswordsInvalidated = false
-		next.Invalidation = account.Invalidation{}
-		next.UserForgottenByOperator = false
+		next.LastInvalidation = account.InvalidationAttempt{}
+		next.PasswordResetWaived = false
 		next.RetiredAfterLoginsEndedAt = time.Time{}
 	}
 	return next
@@ -98,14 +98,14 @@ func (e IntegrationEntry) stillHas(user account.FormerUser) bool {
 	return slices.Contains(e.Accounts(), e.accountOf(user))
 }
 
-// InvalidationCoversOwnUser reports whether invalidating the integration's old passwords includes its own user, besides its former users.
+// PasswordResetCoversOwnUser reports whether invalidating the integration's old passwords includes its own user, besides its former users.
 // That is so if the integration has no password. One with a client secret must also have held the user's password before.
-func (e IntegrationEntry) InvalidationCoversOwnUser() bool {
+func (e IntegrationEntry) PasswordResetCoversOwnUser() bool {
 	return e.NoPassword && (e.Client == nil || e.PasswordRetired())
 }
 
 // RemoveFormerUser removes the named user from the former users. If the name is instead that of the integration's own user, and the
-// integration has no password, it sets UserForgottenByOperator. It reports whether it found the user.
+// integration has no password, it sets PasswordResetWaived. It reports whether it found the user.
 func (e *IntegrationEntry) RemoveFormerUser(username string) bool {
 	named := func(user account.FormerUser) bool {
 		return account.IDOf(user.Username, "") == account.IDOf(username, "")
@@ -113,21 +113,21 @@ func (e *IntegrationEntry) RemoveFormerUser(username string) bool {
 	found := slices.ContainsFunc(e.Former, named)
 	e.Former = slices.DeleteFunc(slices.Clone(e.Former), named)
 	if !found && e.NoPassword && named(account.FormerUser{Username: e.Username}) {
-		e.UserForgottenByOperator = true
+		e.PasswordResetWaived = true
 		found = true
 	}
 	return found
 }
 
-// ListResetTargets returns the users that an invalidation considers, whose passwords Vault does not hold: the integration's own user if
-// InvalidationCoversOwnUser is true, and its former users.
-func (c *Cache) ListResetTargets(name string, entry IntegrationEntry) (targets []account.ResetTarget) {
-	if entry.InvalidationCoversOwnUser() {
+// ListPasswordResetTargets returns the users that an invalidation considers, whose passwords Vault does not hold: the integration's own user if
+// PasswordResetCoversOwnUser is true, and its former users.
+func (c *Cache) ListPasswordResetTargets(name string, entry IntegrationEntry) (targets []account.ResetTarget) {
+	if entry.PasswordResetCoversOwnUser() {
 		targets = append(targets, account.ResetTarget{
-			FormerUser:          account.FormerUser{Username: entry.Username, Invalidation: entry.Invalidation},
-			Current:             true,
+			FormerUser:          account.FormerUser{Username: entry.Username, LastInvalidation: entry.LastInvalidation},
+			UsedByIntegration:   true,
 			PasswordNeverStored: !entry.PasswordRetired(),
-			ForgottenByOperator: entry.UserForgottenByOperator,
+			PasswordResetWaived: entry.PasswordResetWaived,
 			UsedByOtherEntry:    c.usedByOther(entry.Account(), name),
 		})
 	}
@@ -164,7 +164,7 @@ func (c *Cache) usedByOther(user account.ID, name string) bool {
 // PasswordInvalidated reports whether an integration's old passwords were invalidated, and no directory has shown that the user's password
 // was changed afterwards.
 func (c *Cache) PasswordInvalidated(entry IntegrationEntry) bool {
-	return entry.OldPasswordsInvalidated && (entry.Invalidation.Time.IsZero() || !c.LedgerOf(entry.Account()).PasswordChangedSinceLogin())
+	return entry.OldPasswordsInvalidated && (entry.LastInvalidation.BeganAt.IsZero() || !c.LedgerOf(entry.Account()).PasswordChangedSinceLogin())
 }
 
 // podEndedPasswords reports whether the pod of an integration seems to accept no password logins any more.
@@ -185,17 +185,17 @@ func (c *Cache) podEndedPasswords(name string, now time.Time) bool {
 // entry as it was when the invalidation was planned. If a write has since changed the pod or removed the user, the first step
 // (ResultRequested) fails with ErrConcurrentChange.
 func (s *Store) SaveInvalidation(
-	ctx context.Context, name string, loaded IntegrationEntry, username string, step account.Invalidation, why account.RotationFailure,
+	ctx context.Context, name string, loaded IntegrationEntry, username string, step account.InvalidationAttempt, why account.RotationFailure,
 ) error {
-	event := account.AuditEvent{Kind: account.AuditInvalidation, Account: username, Result: step.Result, Reason: why}
+	event := account.AuditEvent{Kind: account.AuditInvalidation, Username: username, Result: step.Result, Reason: why}
 	return s.editIntegration(ctx, name, loaded, func(entry *IntegrationEntry) error {
 		former := slices.IndexFunc(entry.Former, func(user account.FormerUser) bool { return user.Username == username && user.ReplacedOnServerURL == "" })
 		switch {
 		case entry.ServerURL == loaded.ServerURL && entry.NoPassword && entry.Username == username:
-			entry.Invalidation = step
-			entry.UserForgottenByOperator = false
+			entry.LastInvalidation = step
+			entry.PasswordResetWaived = false
 		case entry.ServerURL == loaded.ServerURL && former >= 0:
-			entry.Former[former].Invalidation = step
+			entry.Former[former].LastInvalidation = step
 		case step.Result == account.ResultRequested:
 			return ErrConcurrentChange
 		}
@@ -205,11 +205,11 @@ func (s *Store) SaveInvalidation(
 	}, event)
 }
 
-// MarkInvalidated records that all old passwords of an integration were proved to be invalid. It returns ErrConcurrentChange if the entry
+// MarkOldPasswordsInvalidated records that all old passwords of an integration were proved to be invalid. It returns ErrConcurrentChange if the entry
 // was replaced or its former users changed since the caller read loaded, or if its own user has no verified invalidation.
-func (s *Store) MarkInvalidated(ctx context.Context, name string, loaded IntegrationEntry) error {
+func (s *Store) MarkOldPasswordsInvalidated(ctx context.Context, name string, loaded IntegrationEntry) error {
 	return s.editIntegration(ctx, name, loaded, func(entry *IntegrationEntry) error {
-		if entry.Invalidation.Result != account.ResultVerified || !slices.Equal(entry.FormerUsernames(), loaded.FormerUsernames()) {
+		if entry.LastInvalidation.Result != account.ResultVerified || !slices.Equal(entry.FormerUsernames(), loaded.FormerUsernames()) {
 			return ErrConcurrentChange
 		}
 		entry.OldPasswordsInvalidated = true

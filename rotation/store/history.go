@@ -18,8 +18,8 @@ const (
 	eventDeleted logical.EventType = "oracle-financials/integration-delete"
 )
 
-// History returns an integration's older events; the latest are in its check record. A damaged history counts as empty.
-func (s *Store) History(ctx context.Context, name string) (account.History, error) {
+// OlderHistory returns an integration's older events; the latest are in its check record. A damaged history counts as empty.
+func (s *Store) OlderHistory(ctx context.Context, name string) (account.History, error) {
 	var entry historyEntry
 	_, err := s.disk.get(ctx, historyPrefix+name, &entry)
 	if errors.Is(err, ErrDamaged) {
@@ -28,16 +28,16 @@ func (s *Store) History(ctx context.Context, name string) (account.History, erro
 	return entry.History, err
 }
 
-// auditRoles writes an audit event for each change of a user's Oracle roles, and returns the roles and history events to store. If a write
-// fails, auditRoles returns the old roles, so that the next check detects the changes again.
-func (s *Store) auditRoles(ctx context.Context, cached CachedIntegration, snapshot account.Snapshot, now time.Time) (account.Roles, []account.Event) {
+// writeRoleAuditEvents writes an audit event for each change of a user's Oracle roles, and returns the roles and history events to store. If a write
+// fails, writeRoleAuditEvents returns the old roles, so that the next check detects the changes again.
+func (s *Store) writeRoleAuditEvents(ctx context.Context, cached CachedIntegration, snapshot account.Snapshot, now time.Time) (account.Roles, []account.Event) {
 	roles, changes := cached.Roles.WithObservation(snapshot, now)
 	var events []account.Event
 	for i, change := range changes {
 		audited := s.newAuditEvent(ctx, IntegrationRef(snapshot.Integration.Name), &cached.Entry, account.AuditEvent{
 			Kind:         account.AuditRoles,
 			Actor:        account.ActorEngine,
-			Account:      change.Account,
+			Username:     change.Username,
 			RolesAdded:   change.Added,
 			RolesRemoved: change.Removed,
 		})
@@ -46,7 +46,7 @@ func (s *Store) auditRoles(ctx context.Context, cached CachedIntegration, snapsh
 		}
 
 		// The history event for a change of roles is numbered after the last event, and has the same state in From and To.
-		reported := snapshot.Record.Reported
+		reported := snapshot.Record.ReportedState
 		events = append(events, account.Event{
 			Seq:               reported.Seq + int64(i) + 1,
 			Time:              now,
@@ -56,7 +56,7 @@ func (s *Store) auditRoles(ctx context.Context, cached CachedIntegration, snapsh
 			Reason:            reported.Reason,
 			CredentialVersion: snapshot.Integration.CredentialVersion,
 			Actor:             account.ActorEngine,
-			Account:           change.Account,
+			Username:          change.Username,
 			Roles:             &change,
 		})
 	}

@@ -117,9 +117,9 @@ func (s *Store) SaveRecord(ctx context.Context, checked account.Snapshot, ledger
 			return nil // the login changed during the check
 		}
 
-		after.Record.Reported = account.StateAfter(before, after, change.At)
+		after.Record.ReportedState = account.StateAfter(before, after, change.At)
 		if change.ForceEvent {
-			after.Record.Reported = after.Record.Reported.WithForcedEvent(before, change.At)
+			after.Record.ReportedState = after.Record.ReportedState.WithForcedEvent(before, change.At)
 		}
 		if err := tx.PutRecords(ctx, before, after, change); err != nil {
 			return err
@@ -145,7 +145,7 @@ func (s *Store) MakeCheckDue(ctx context.Context, name string, change account.Lo
 
 		now := clock.Now()
 		after := account.WithCheckDueNow(before, change, now)
-		after.Record.Reported = account.StateAfter(before, after, now)
+		after.Record.ReportedState = account.StateAfter(before, after, now)
 
 		return tx.PutRecords(ctx, before, after, account.RecordUpdate{
 			At:    now,
@@ -161,7 +161,7 @@ func (s *Store) markPasswordVerified(
 	ctx context.Context, tx *EntryWriter, name string, checked account.Snapshot, stored CachedIntegration, at time.Time,
 ) (CachedIntegration, error) {
 	passwords := stored.Entry.passwordsOf(checked.Integration)
-	if passwords == nil || (passwords.verifiedAlready(at) && !s.ageNeedsDirectoryDate(&stored.Entry, passwords)) {
+	if passwords == nil || (passwords.unchangedByAcceptedLogin(at) && !s.ageNeedsDirectoryDate(&stored.Entry, passwords)) {
 		return stored, nil
 	}
 

@@ -44,25 +44,25 @@ const (
 	probeKey              = "probe" // written and deleted to test whether storage accepts writes again
 )
 
-// header is embedded in every stored struct. The doc comment of each such struct has a JSON sample, which leaves out some fields and
+// storageHeader is embedded in every stored struct. The doc comment of each such struct has a JSON sample, which leaves out some fields and
 // shortens IDs and hashes. Durations in the samples are in nanoseconds.
-type header struct {
+type storageHeader struct {
 	StorageVersion int `json:"storage_version"`
 	// Audit holds the audit events of the entry's last change, so that a single write stores both the change and its events.
 	Audit []account.AuditEvent `json:"audit,omitempty"`
 }
 
-func (h *header) storedHeader() *header { return h }
+func (h *storageHeader) storedHeader() *storageHeader { return h }
 
 // versioned is implemented by every stored struct, through its embedded header.
-type versioned interface{ storedHeader() *header }
+type versioned interface{ storedHeader() *storageHeader }
 
 // Config holds the settings of the mount. It is stored under config:
 //
 //	{"storage_version": 1, "allowed_hosts": ["*.oraclecloud.com"], "password_end_date": "2027-03-31",
 //	 "max_concurrent_checks": 16, "max_concurrent_checks_per_host": 4, "disable_automated_sweep": false}
 type Config struct {
-	header
+	storageHeader
 	AllowedHosts     []string       `json:"allowed_hosts"`
 	PasswordEndDate  string         `json:"password_end_date,omitempty"` // a date, "never", or empty for the default
 	MaxChecks        int            `json:"max_concurrent_checks"`
@@ -77,7 +77,7 @@ type Config struct {
 //
 //	{"storage_version": 1, "policy": {"check_period": 3600000000000, "login_failure_budget": 2, "password_length": 24}}
 type policyEntry struct {
-	header
+	storageHeader
 	Policy account.Policy `json:"policy"`
 }
 
@@ -90,25 +90,25 @@ type policyEntry struct {
 //	 "rotation": {"step": 4, "basis_made": 3, "turn": {"phase": "sent", "password": "Next-1", "sends": 1, "by": "engine"}},
 //	 "credential_version": 2, "modules": ["GL"], "policy": "default", "directory": "idm", "writes": 6}
 type IntegrationEntry struct {
-	header
-	ID                string            `json:"id"`
-	ServerURL         string            `json:"server_url"`
-	PasswordsEntry                      // the account that applications read
-	Standby           *PasswordsEntry   `json:"standby,omitempty"` // the other account of a pair
-	Rotation          rotationEntry     `json:"rotation,omitzero"`
-	CredentialVersion int               `json:"credential_version"`
-	BecameCurrent     time.Time         `json:"became_current"` // shown in the API as last_vault_rotation
-	Timeout           time.Duration     `json:"timeout"`
-	RetryAttempts     int               `json:"retry_attempts"`
-	Modules           []oracle.Module   `json:"modules"`
-	Probes            map[string]string `json:"probes,omitempty"`
-	Policy            string            `json:"policy"`
-	Directory         string            `json:"directory,omitempty"`
-	Signer            string            `json:"signer,omitempty"` // empty unless a signer gets the tokens
-	Client            *ClientEntry      `json:"client,omitempty"` // nil without a client secret
-	NoPassword        bool              `json:"no_password,omitempty"`
-	ProxyURL          string            `json:"proxy_url,omitempty"`         // where the integration's proxy listens
-	ProxyPassword     secret.Stored     `json:"connector_password,omitzero"` // accepted only by the proxy, not by Oracle
+	storageHeader
+	ID                 string            `json:"id"`
+	ServerURL          string            `json:"server_url"`
+	PasswordsEntry                       // the account that applications read
+	Standby            *PasswordsEntry   `json:"standby,omitempty"` // the other account of a pair
+	Rotation           rotationEntry     `json:"rotation,omitzero"`
+	CredentialVersion  int               `json:"credential_version"`
+	CredentialStoredAt time.Time         `json:"became_current"` // shown in the API as last_vault_rotation
+	Timeout            time.Duration     `json:"timeout"`
+	MaxRequestRetries  int               `json:"retry_attempts"`
+	Modules            []oracle.Module   `json:"modules"`
+	Probes             map[string]string `json:"probes,omitempty"`
+	Policy             string            `json:"policy"`
+	Directory          string            `json:"directory,omitempty"`
+	Signer             string            `json:"signer,omitempty"` // empty unless a signer gets the tokens
+	Client             *ClientEntry      `json:"client,omitempty"` // nil without a client secret
+	NoPassword         bool              `json:"no_password,omitempty"`
+	ProxyURL           string            `json:"proxy_url,omitempty"`         // where the integration's proxy listens
+	ProxyPassword      secret.Stored     `json:"connector_password,omitzero"` // accepted only by the proxy, not by Oracle
 	// ProxyUsername is the proxy's login name, which rotations do not change. If it is empty, Username is used.
 	ProxyUsername string    `json:"connector_username,omitempty"`
 	SelfManaged   bool      `json:"self_managed,omitempty"`
@@ -126,15 +126,15 @@ type IntegrationEntry struct {
 	RetiredStandby string               `json:"retired_standby,omitempty"`
 	// The next four fields apply to an integration without a password. Invalidation is the last reset of its user's password.
 	// OldPasswordsInvalidated is set if no user, current or former, was then left to reset; earlier releases set it without a login to
-	// prove the reset, and stored no Invalidation. UserForgottenByOperator is set if an operator has named the integration's own user in
+	// prove the reset, and stored no LastInvalidation. PasswordResetWaived is set if an operator has named the integration's own user in
 	// forget_former_users. RetiredAfterLoginsEndedAt is when the password was removed, if Oracle had ended password logins by then.
-	Invalidation              account.Invalidation `json:"invalidation,omitzero"`
-	OldPasswordsInvalidated   bool                 `json:"password_invalidated,omitempty"`
-	UserForgottenByOperator   bool                 `json:"password_forgotten,omitempty"`
-	RetiredAfterLoginsEndedAt time.Time            `json:"logins_ended,omitzero"`
-	// EnforcesSignerPod makes the engine refuse tokens unless ServerURL is the signer's pod or a host that the signer lists exactly. It is set
+	LastInvalidation          account.InvalidationAttempt `json:"invalidation,omitzero"`
+	OldPasswordsInvalidated   bool                        `json:"password_invalidated,omitempty"`
+	PasswordResetWaived       bool                        `json:"password_forgotten,omitempty"`
+	RetiredAfterLoginsEndedAt time.Time                   `json:"logins_ended,omitzero"`
+	// MustMatchSignerPod makes the engine refuse tokens unless ServerURL is the signer's pod or a host that the signer lists exactly. It is set
 	// when a write adds a signer or changes the user or URL. It is false in entries from earlier releases, so they keep working.
-	EnforcesSignerPod bool `json:"strict_address,omitempty"`
+	MustMatchSignerPod bool `json:"strict_address,omitempty"`
 	// Revision counts the writes of this entry, to detect concurrent ones.
 	Revision int64 `json:"writes"`
 }
@@ -148,30 +148,30 @@ type IntegrationEntry struct {
 //	  "slot": "2027-01-04T10:00:00Z", "slot_key": "period 1h0m0s", "shown": {"state": "ok", "reason": "logged_in", "seq": 1}},
 //	 "events": [{"seq": 1, "time": "2027-01-04T09:00:00Z", "kind": "write", "reason": "logged_in"}]}
 type recordEntry struct {
-	header
-	Record     account.Record  `json:"record"`
-	Standby    *account.Record `json:"standby,omitzero"`
-	Token      *account.Record `json:"token,omitzero"` // the results of token checks
-	Readers    []Reader        `json:"password_readers,omitempty"`
-	TokenRead  time.Time       `json:"token_read,omitzero"`
-	ReadsSince time.Time       `json:"reads_since,omitzero"` // when the engine began to record who reads the password
-	Roles      account.Roles   `json:"roles,omitzero"`
+	storageHeader
+	Record          account.Record   `json:"record"`
+	Standby         *account.Record  `json:"standby,omitzero"`
+	Token           *account.Record  `json:"token,omitzero"` // the results of token checks
+	PasswordReaders []PasswordReader `json:"password_readers,omitempty"`
+	TokenRead       time.Time        `json:"token_read,omitzero"`
+	ReadsSince      time.Time        `json:"reads_since,omitzero"` // when the engine began to record who reads the password
+	Roles           account.Roles    `json:"roles,omitzero"`
 	// RecentEvents holds the latest history events. They are kept here so that one write stores both the events and their sequence counter,
-	// Record.Reported.Seq. Earlier releases stored all events in historyEntry.
+	// Record.ReportedState.Seq. Earlier releases stored all events in historyEntry.
 	RecentEvents []account.Event `json:"events,omitempty"`
 }
 
 func (e recordEntry) results() checkResults {
 	recent := account.History{IntegrationID: e.Record.Subject.IntegrationID, Events: e.RecentEvents}
 	return checkResults{
-		Record:        e.Record,
-		standbyRecord: e.Standby,
-		TokenRecord:   e.Token,
-		readers:       e.Readers,
-		tokenRead:     e.TokenRead,
-		Recent:        recent,
-		ReadsSince:    e.ReadsSince,
-		Roles:         e.Roles,
+		Record:          e.Record,
+		standbyRecord:   e.Standby,
+		TokenRecord:     e.Token,
+		passwordReaders: e.PasswordReaders,
+		tokenRead:       e.TokenRead,
+		RecentEvents:    recent,
+		ReadsSince:      e.ReadsSince,
+		Roles:           e.Roles,
 	}
 }
 
@@ -179,15 +179,15 @@ func (e recordEntry) results() checkResults {
 //
 //	{"storage_version": 1, "history": {"integration_id": "MW4O", "events": [{"seq": 1, "kind": "write", "reason": "logged_in"}]}}
 type historyEntry struct {
-	header
+	storageHeader
 	History account.History `json:"history"`
 }
 
-// A healthEntry holds the result of a directory's last use, under health/NAME:
+// A directoryHealthEntry holds the result of a directory's last use, under health/NAME:
 //
 //	{"storage_version": 1, "directory_id": "YAEJ", "health": {"basis": 2, "state": "ok", "since": "2027-01-04T09:00:00Z"}}
-type healthEntry struct {
-	header
+type directoryHealthEntry struct {
+	storageHeader
 	DirectoryID string                  `json:"directory_id"`
 	Health      account.DirectoryHealth `json:"health"`
 }
@@ -201,7 +201,7 @@ type healthEntry struct {
 //	 "knock": true, "logged_in": "8e34", "generation": 3, "counts": true,
 //	 "sighting": {"directory": "YAEJ", "generation": 3, "view": {"found": "yes", "locked": "no", "login_attempts": 0}}}}
 type ledgerEntry struct {
-	header
+	storageHeader
 	Account account.ID     `json:"account"`
 	Ledger  lockout.Ledger `json:"ledger"`
 }
@@ -268,26 +268,26 @@ func (e IntegrationEntry) ToAccount(name string) account.Integration {
 	}
 
 	return account.Integration{
-		Name:              name,
-		ID:                e.ID,
-		CredentialVersion: e.CredentialVersion,
-		LoginRevision:     e.LoginRevision,
-		ServerURL:         e.ServerURL,
-		Username:          e.Username,
-		NoPassword:        e.NoPassword,
-		Client:            e.Client.toAccount(),
-		BecameCurrent:     e.BecameCurrent,
-		Modules:           e.Modules,
-		Probes:            probes,
-		PasswordSet:       e.PasswordSetTime,
-		AgeAssumed:        e.PasswordSetSource == SetAssumed,
-		Directory:         e.Directory,
-		PausedUntil:       e.PausedUntil,
-		PauseReason:       e.PauseReason,
-		Modified:          e.Modified,
-		Rotation:          e.rotationState(),
-		Disabled:          e.Disabled,
-		NoAutoRotate:      e.NoAutoRotate,
+		Name:               name,
+		ID:                 e.ID,
+		CredentialVersion:  e.CredentialVersion,
+		LoginRevision:      e.LoginRevision,
+		ServerURL:          e.ServerURL,
+		Username:           e.Username,
+		NoPassword:         e.NoPassword,
+		Client:             e.Client.toAccount(),
+		CredentialStoredAt: e.CredentialStoredAt,
+		Modules:            e.Modules,
+		Probes:             probes,
+		PasswordSet:        e.PasswordSetTime,
+		AgeAssumed:         e.PasswordSetSource == SetAssumed,
+		Directory:          e.Directory,
+		PausedUntil:        e.PausedUntil,
+		PauseReason:        e.PauseReason,
+		Modified:           e.Modified,
+		Rotation:           e.rotationState(),
+		Disabled:           e.Disabled,
+		NoAutoRotate:       e.NoAutoRotate,
 	}
 }
 
@@ -298,7 +298,7 @@ func (e IntegrationEntry) standbyToAccount(name string) account.Integration {
 	integration.Username = e.Standby.Username
 	integration.PasswordSet = e.Standby.PasswordSetTime
 	integration.AgeAssumed = e.Standby.PasswordSetSource == SetAssumed
-	integration.BecameCurrent = e.Standby.PasswordSetTime
+	integration.CredentialStoredAt = e.Standby.PasswordSetTime
 	integration.Disabled = false
 	integration.Rotation.IsStandbyAccount = true
 	integration.Rotation.Candidates = e.Standby.CandidateCount()
@@ -308,8 +308,8 @@ func (e IntegrationEntry) standbyToAccount(name string) account.Integration {
 	return integration
 }
 
-// Method returns how the engine can set the password.
-func (e IntegrationEntry) Method() account.RotationMethod {
+// RotationMethod returns how the engine can set the password.
+func (e IntegrationEntry) RotationMethod() account.RotationMethod {
 	switch {
 	case e.Directory != "":
 		return account.MethodDirectory
@@ -326,7 +326,7 @@ func (e IntegrationEntry) rotationState() account.RotationStatus {
 	}
 
 	state := e.Rotation.state(passwords)
-	state.Method = e.Method()
+	state.Method = e.RotationMethod()
 	state.Pair = e.Standby != nil
 	state.Candidates = e.CandidateCount()
 	state.StoredPasswordWorked = e.StoredPasswordWorked

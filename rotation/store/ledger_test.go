@@ -41,7 +41,7 @@ func changeLedger(m *mounttest.Mount, change func(lockout.Ledger) lockout.Ledger
 // resume beside this one and charge its own login.
 func TestLoginKeepsConcurrentLedgerChanges(t *testing.T) {
 	t.Parallel()
-	later := lockout.Charge{ID: "later", By: lockout.ByEngine, State: lockout.ChargeRefused, Time: time.Unix(0, 0), Deadline: time.Unix(0, 0)}
+	later := lockout.Charge{ID: "later", By: lockout.ByEngine, State: lockout.ChargeRefused, Time: time.Unix(0, 0), SendDeadline: time.Unix(0, 0)}
 	for _, takes := range []time.Duration{0, 100 * time.Millisecond, 10 * time.Second} {
 		synctest.Test(t, func(t *testing.T) {
 			disk := mounttest.NewStorage(nil, nil)

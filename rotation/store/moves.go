@@ -24,7 +24,7 @@ const MoveLifetime = 7 * account.Day
 //	{"storage_version": 1, "id": "P2XA", "server_url": "https://pod.example", "new_server_url": "https://new.example",
 //	 "expiry_time": "2027-01-04T09:00:00Z"}
 type MoveApproval struct {
-	header
+	storageHeader
 	Name    string    `json:"-"`
 	ID      string    `json:"id"` // new with each write
 	From    string    `json:"server_url"`
@@ -74,7 +74,7 @@ func (s *Store) MoveNames(ctx context.Context) ([]string, error) { return s.disk
 func (s *Store) SetMove(ctx context.Context, name string, move *MoveApproval) error {
 	ref := Reference{kindMove, name}
 	return s.Update(ctx, ref, func(tx *EntryWriter) error {
-		if err := tx.saveFormerMoveTarget(ctx, name); err != nil {
+		if err := tx.saveEndedMoveApproval(ctx, name); err != nil {
 			return err
 		}
 		if move == nil {
@@ -86,56 +86,56 @@ func (s *Store) SetMove(ctx context.Context, name string, move *MoveApproval) er
 
 func noEdit(*Cache) []Reference { return nil }
 
-// A formerMoveTarget is the new URL and CA certificate that a MoveApproval permitted before it was overwritten or deleted.
-type formerMoveTarget struct {
+// An endedMoveApproval is the new URL and CA certificate that a MoveApproval permitted before it was overwritten or deleted.
+type endedMoveApproval struct {
 	NewServerURL      string    `json:"new_server_url"`
 	CAFingerprintText string    `json:"new_ca_fingerprint"`
 	ApprovalEndedAt   time.Time `json:"end_time"`
 }
 
-// A formerMoveTargetsEntry holds the targets of earlier approvals with one name, under move_target/NAME:
+// An endedMoveApprovalsEntry holds the targets of earlier approvals with one name, under move_target/NAME:
 //
 //	{"storage_version": 1, "targets": [{"new_server_url": "https://new.example", "end_time": "2027-01-04T09:00:00Z"}]}
-type formerMoveTargetsEntry struct {
-	header
-	Targets []formerMoveTarget `json:"targets"`
+type endedMoveApprovalsEntry struct {
+	storageHeader
+	Targets []endedMoveApproval `json:"targets"`
 }
 
-// formerMoveTargets returns the targets of earlier approvals with this name that ended within the last MoveLifetime. A damaged entry counts
+// endedMoveApprovals returns the targets of earlier approvals with this name that ended within the last MoveLifetime. A damaged entry counts
 // as one unknown target.
-func (s *Store) formerMoveTargets(ctx context.Context, name string) ([]formerMoveTarget, error) {
-	var entry formerMoveTargetsEntry
+func (s *Store) endedMoveApprovals(ctx context.Context, name string) ([]endedMoveApproval, error) {
+	var entry endedMoveApprovalsEntry
 	_, err := s.disk.get(ctx, formerTargetPrefix+name, &entry)
 	if errors.Is(err, ErrDamaged) {
-		return []formerMoveTarget{{ApprovalEndedAt: clock.Now()}}, nil
+		return []endedMoveApproval{{ApprovalEndedAt: clock.Now()}}, nil
 	}
-	return slices.DeleteFunc(entry.Targets, func(t formerMoveTarget) bool { return time.Since(t.ApprovalEndedAt) > MoveLifetime }), err
+	return slices.DeleteFunc(entry.Targets, func(t endedMoveApproval) bool { return time.Since(t.ApprovalEndedAt) > MoveLifetime }), err
 }
 
-// saveFormerMoveTarget adds the new URL and CA certificate of the stored approval to the former targets for its name. Call it before the
+// saveEndedMoveApproval adds the new URL and CA certificate of the stored approval to the former targets for its name. Call it before the
 // approval is overwritten or deleted.
-func (tx *EntryWriter) saveFormerMoveTarget(ctx context.Context, name string) error {
+func (tx *EntryWriter) saveEndedMoveApproval(ctx context.Context, name string) error {
 	s := tx.store
 	var old MoveApproval
 	if found, err := s.disk.get(ctx, movePrefix+name, &old); StorageFailed(err) || (err == nil && !found) {
 		return err
 	}
 
-	targets, err := s.formerMoveTargets(ctx, name)
+	targets, err := s.endedMoveApprovals(ctx, name)
 	if err != nil {
 		return err
 	}
 
-	target := formerMoveTarget{
+	target := endedMoveApproval{
 		NewServerURL:      old.To,
 		CAFingerprintText: old.CAFingerprintText(),
 		ApprovalEndedAt:   clock.Earlier(cmp.Or(old.Expires, clock.Now()), clock.Now()),
 	}
 
-	targets = slices.DeleteFunc(targets, func(t formerMoveTarget) bool {
+	targets = slices.DeleteFunc(targets, func(t endedMoveApproval) bool {
 		return t.NewServerURL == target.NewServerURL && t.CAFingerprintText == target.CAFingerprintText
 	})
-	return tx.putOrDeleteKey(ctx, Reference{kindMove, name}, formerTargetPrefix+name, &formerMoveTargetsEntry{Targets: append(targets, target)})
+	return tx.putOrDeleteKey(ctx, Reference{kindMove, name}, formerTargetPrefix+name, &endedMoveApprovalsEntry{Targets: append(targets, target)})
 }
 
 // A FormerMoveTargetDiff says how a move differs from earlier approvals with the same name that ended within the last MoveLifetime. An
@@ -150,7 +150,7 @@ type FormerMoveTargetDiff struct {
 
 // DiffFormerMoveTargets compares the new URL and CA certificate of a move with those of earlier approvals with the same name.
 func (s *Store) DiffFormerMoveTargets(ctx context.Context, move MoveApproval) (changes FormerMoveTargetDiff, err error) {
-	targets, err := s.formerMoveTargets(ctx, move.Name)
+	targets, err := s.endedMoveApprovals(ctx, move.Name)
 	addsTrust := move.CACert != nil && *move.CACert != ""
 	for _, former := range targets {
 		otherCA := former.CAFingerprintText != move.CAFingerprintText()
@@ -171,7 +171,7 @@ func (s *Store) AuditMove(
 ) (finish func(context.Context, error) error, err error) {
 	events := make([]account.AuditEvent, len(logins))
 	for i, login := range logins {
-		attempt := account.AuditEvent{Kind: account.AuditMove, Result: account.ResultRequested, Account: login.Username}
+		attempt := account.AuditEvent{Kind: account.AuditMove, Result: account.ResultRequested, Username: login.Username}
 		events[i] = s.newAuditEvent(ctx, Reference{kindMove, move.Name}, &move, attempt)
 		events[i].Values[ref.Noun()] = ref.Name
 	}

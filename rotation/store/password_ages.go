@@ -44,7 +44,7 @@ func (s *Store) assignPasswordAges(ctx context.Context, name string, old, next *
 		return nil, err
 	}
 
-	leavingSecret, err := s.updateClientSecretAge(ctx, name, old, next)
+	leavingSecret, err := s.setClientSecretAuditAge(ctx, name, old, next)
 	if err != nil {
 		return nil, err
 	}
@@ -52,11 +52,11 @@ func (s *Store) assignPasswordAges(ctx context.Context, name string, old, next *
 	now := clock.Now()
 	for _, p := range next.passwords() {
 		if p.Password.IsZero() {
-			p.Age = ageWithoutPassword(p, oldPasswords, next.PasswordRetired())
+			p.Age = ageForTokenOnlyUser(p, oldPasswords, next.PasswordRetired())
 			continue
 		}
 
-		age, kept := ageAmong(oldPasswords, p)
+		age, kept := findPasswordAge(oldPasswords, p)
 		if !kept {
 			if age, err = s.ageOfIncomingPassword(ctx, name, old, p); err != nil {
 				return nil, err
@@ -68,7 +68,7 @@ func (s *Store) assignPasswordAges(ctx context.Context, name string, old, next *
 
 		// Add the password's date as the write states it, and as the identity domain showed it when the password last logged in.
 		age = age.WithDate(p.PasswordSetTime, p.PasswordSetSource, now)
-		p.Age = age.WithDirectoryDate(s.passwordDateAtLogin(ctx, next.ServerURL, p))
+		p.Age = age.WithDirectoryDate(s.domainPasswordDateAtLogin(ctx, next.ServerURL, p))
 	}
 	return append(leaving, leavingSecret...), nil
 }
@@ -111,8 +111,8 @@ func (s *Store) leavingPasswords(ctx context.Context, old []agedPassword, next *
 	return leaving, nil
 }
 
-// ageAmong looks for p's password among the old passwords. It returns that password's age, and reports whether it was found.
-func ageAmong(old []agedPassword, p *PasswordsEntry) (account.AuditAge, bool) {
+// findPasswordAge looks for p's password among the old passwords. It returns that password's age, and reports whether it was found.
+func findPasswordAge(old []agedPassword, p *PasswordsEntry) (account.AuditAge, bool) {
 	for _, o := range old {
 		if p.samePassword(o.PasswordsEntry) {
 			return o.age, true
@@ -121,9 +121,9 @@ func ageAmong(old []agedPassword, p *PasswordsEntry) (account.AuditAge, bool) {
 	return account.AuditAge{}, false
 }
 
-// ageWithoutPassword returns the audit age to store for a user that has tokens but no stored password. The argument retired says whether
+// ageForTokenOnlyUser returns the audit age to store for a user that has tokens but no stored password. The argument retired says whether
 // the integration has ever held a password.
-func ageWithoutPassword(p *PasswordsEntry, old []agedPassword, retired bool) account.AuditAge {
+func ageForTokenOnlyUser(p *PasswordsEntry, old []agedPassword, retired bool) account.AuditAge {
 	for _, o := range old {
 		if o.userIDWithoutPod() == p.userIDWithoutPod() {
 			return o.age // a retired password keeps ageing in Oracle
@@ -156,7 +156,7 @@ func (s *Store) ageOfIncomingPassword(ctx context.Context, name string, old *Int
 		}
 	}
 
-	return s.formerAge(ctx, p, old.Audit)
+	return s.ageAtLastRemoval(ctx, p, old.Audit)
 }
 
 // KnownAge returns the audit age of a password that a write adds to the named integration, or zero if Vault has never held it. It needs
@@ -182,8 +182,8 @@ func ownersOnAnyPod(c *Cache, user account.ID, except string) (names []string) {
 	return names
 }
 
-// passwordDateAtLogin returns the date that the identity domain showed when Oracle last accepted the password, or zero.
-func (s *Store) passwordDateAtLogin(ctx context.Context, serverURL string, p *PasswordsEntry) time.Time {
+// domainPasswordDateAtLogin returns the date that the identity domain showed when Oracle last accepted the password, or zero.
+func (s *Store) domainPasswordDateAtLogin(ctx context.Context, serverURL string, p *PasswordsEntry) time.Time {
 	user := account.IDOf(p.Username, serverURL)
 	ledger := s.cache.LedgerOf(user)
 	if ledger.AcceptedPasswordSetAt.IsZero() {
@@ -208,10 +208,10 @@ func (s *Store) ageNeedsDirectoryDate(entry *IntegrationEntry, p *PasswordsEntry
 
 // ageOf returns the age of one of the entry's passwords, as far as the entry itself shows it.
 func (e *IntegrationEntry) ageOf(p *PasswordsEntry) account.AuditAge {
-	invalidated := e.OldPasswordsInvalidated || e.Invalidation.Result == account.ResultVerified
+	invalidated := e.OldPasswordsInvalidated || e.LastInvalidation.Result == account.ResultVerified
 	neverHeld := e.NoPassword && !e.PasswordRetired()
 	switch {
-	case invalidated || e.UserForgottenByOperator:
+	case invalidated || e.PasswordResetWaived:
 		return account.AuditAge{NoValidPassword: e.PasswordRetired()}
 	case p.Age != account.AuditAge{} || neverHeld:
 		return p.Age
@@ -221,7 +221,7 @@ func (e *IntegrationEntry) ageOf(p *PasswordsEntry) account.AuditAge {
 
 // estimatedAgeOf derives a password's age from the entry's other times. Earlier releases stored no age.
 func (e *IntegrationEntry) estimatedAgeOf(p *PasswordsEntry) account.AuditAge {
-	heldSince := cmp.Or(e.BecameCurrent, e.Modified)
+	heldSince := cmp.Or(e.CredentialStoredAt, e.Modified)
 	switch {
 	case e.NoPassword:
 		return account.AuditAge{FirstStoredAt: heldSince, Source: SetAssumed}

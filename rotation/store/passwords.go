@@ -91,8 +91,8 @@ func (e PasswordsEntry) ToAccount() account.Passwords {
 	return passwords
 }
 
-// with returns a copy of the entry that has the given passwords. An unchanged password keeps its set time and StoredPasswordWorked flag.
-func (e PasswordsEntry) with(passwords account.Passwords) PasswordsEntry {
+// withAccountPasswords returns a copy of the entry that has the given passwords. An unchanged password keeps its set time and StoredPasswordWorked flag.
+func (e PasswordsEntry) withAccountPasswords(passwords account.Passwords) PasswordsEntry {
 	if !passwords.Stored.Equal(e.Password.Value) {
 		e.PasswordSetTime = passwords.SetAt
 		e.PasswordSetSource = SetAssumed
@@ -118,9 +118,9 @@ func (e PasswordsEntry) with(passwords account.Passwords) PasswordsEntry {
 	return e
 }
 
-// verifiedAlready reports whether the password is already marked as verified, and another successful login would not change the candidates
+// unchangedByAcceptedLogin reports whether the password is already marked as verified, and another successful login would not change the candidates
 // either.
-func (e PasswordsEntry) verifiedAlready(now time.Time) bool {
+func (e PasswordsEntry) unchangedByAcceptedLogin(now time.Time) bool {
 	verified := e.ToAccount().AfterAcceptedLogin(now)
 	return e.StoredPasswordWorked && e.AnyPasswordWorked && len(verified.Candidates) == len(e.Candidates) &&
 		!slices.ContainsFunc(e.Candidates, func(c candidateEntry) bool { return c.Acknowledged })
@@ -128,7 +128,7 @@ func (e PasswordsEntry) verifiedAlready(now time.Time) bool {
 
 // afterAcceptedLogin returns the entry after a successful login with the stored password.
 func (e PasswordsEntry) afterAcceptedLogin(now time.Time) PasswordsEntry {
-	return e.with(e.ToAccount().AfterAcceptedLogin(now))
+	return e.withAccountPasswords(e.ToAccount().AfterAcceptedLogin(now))
 }
 
 // rotationEntry is the stored rotation state of an integration or directory.
@@ -171,11 +171,11 @@ func progressOf(progress account.RotationProgress) *progressEntry {
 // Revision, so that a running rotation fails with ErrConcurrentChange.
 func (e rotationEntry) AfterPodMove() rotationEntry {
 	e.Revision++
-	e.Retry = account.Retry{}
-	e.CandidateWait = account.Retry{}
+	e.Retry = account.BackoffState{}
+	e.CandidateWait = account.BackoffState{}
 	if e.Progress != nil && !e.Progress.Propagating() { // while propagating, SettleBackoff is the wait for the pod, and not a retry delay
 		e.Progress = new(*e.Progress)
-		e.Progress.SettleBackoff = account.Retry{}
+		e.Progress.SettleBackoff = account.BackoffState{}
 	}
 	return e
 }
@@ -184,7 +184,7 @@ func (e rotationEntry) AfterPodMove() rotationEntry {
 // the last error and its retry delay. It also increments Revision, so that a running rotation fails with ErrConcurrentChange.
 func (e rotationEntry) AfterLoginChange() rotationEntry {
 	e.Revision++
-	e.Retry = account.Retry{}
+	e.Retry = account.BackoffState{}
 	e.LastError = account.NoFailure
 	e.LastErrorDetail = ""
 	return e
@@ -209,8 +209,8 @@ func (e rotationEntry) state(passwords PasswordsEntry) account.RotationStatus {
 		SendDeadline:         t.SendDeadline,
 		SetRequestCount:      t.SetRequestCount,
 		Begun:                t.Began,
-		Refusals:             t.Refusals,
-		RefusedAt:            t.RefusedAt,
+		NewPasswordRefusals:  t.NewPasswordRefusals,
+		NewPasswordRefusedAt: t.NewPasswordRefusedAt,
 		Retry:                e.Retry,
 		CandidateWait:        e.CandidateWait,
 		SettleBackoff:        t.SettleBackoff,

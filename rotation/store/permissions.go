@@ -46,7 +46,7 @@ func CheckIntegration(c *Cache, name string, old, next IntegrationEntry) error {
 		if err := checkSignerUse(c, name, old, next, login.Username); err != nil {
 			return refuse(SignerRef(next.Signer), signer, signer.Signer.MissingAllowlistEntries(name, usernames, next.ServerURL), err)
 		}
-		if err := directory.Serves(name, login.Username, next.ServerURL); hasDirectory && err != nil {
+		if err := directory.CheckIntegrationAllowed(name, login.Username, next.ServerURL); hasDirectory && err != nil {
 			return refuse(DirectoryRef(next.Directory), cached.Entry, directory.MissingAllowlistEntries(name, usernames, next.ServerURL), err)
 		}
 	}
@@ -84,10 +84,10 @@ func AddsSignedUser(old, next IntegrationEntry, username string) bool {
 
 // CheckSignerServes returns an error if the signer may not issue tokens for one user of an integration.
 func CheckSignerServes(signer account.Signer, name string, entry IntegrationEntry, username string) error {
-	if err := signer.Serves(name, username, entry.ServerURL); err != nil || !entry.EnforcesSignerPod {
+	if err := signer.CheckIntegrationAllowed(name, username, entry.ServerURL); err != nil || !entry.MustMatchSignerPod {
 		return err
 	}
-	return signer.PermitsAddress(entry.ServerURL)
+	return signer.CheckAddressAllowed(entry.ServerURL)
 }
 
 // checkUserNotTaken returns an error if holders, the integrations that have a given Oracle user, include any integration other than name.
@@ -153,7 +153,7 @@ func (c *Cache) EntriesDeniedByDirectory(name string) []string {
 	integrations := slices.DeleteFunc(c.integrationsUsingDirectory(name), func(integration string) bool {
 		entry, _ := c.EntryOf(integration)
 		return !slices.ContainsFunc(entry.Logins(), func(l LoginWithFieldNames) bool {
-			return directory.Serves(integration, l.Username, entry.ServerURL) != nil
+			return directory.CheckIntegrationAllowed(integration, l.Username, entry.ServerURL) != nil
 		})
 	})
 	return append(integrations, Labels(c.Find(func(entry Entry) bool {

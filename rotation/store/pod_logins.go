@@ -9,20 +9,20 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// podLogins tracks password logins by pod. A successful login by any user shows that the pod still accepts passwords.
-type podLogins struct {
-	lastSuccessByPod    map[string]time.Time // the last successful login, by server URL
-	reportedLoginsEnded map[string]string    // the server URL of each integration with ReasonPasswordLoginsEnded
+// loginResultsByPod tracks password logins by pod. A successful login by any user shows that the pod still accepts passwords.
+type loginResultsByPod struct {
+	lastSuccessByPod            map[string]time.Time // the last successful login, by server URL
+	loginsEndedURLByIntegration map[string]string    // the server URL of each integration with ReasonPasswordLoginsEnded
 	// rejected holds, by server URL, the integrations that were cached with a rejected login since the pod's last successful login.
 	rejected map[string]map[string]bool
 }
 
 // recordIntegrationLogins updates p from the last check results of an integration. If they show a newer successful password login on its
 // pod, it returns the integrations whose status may still say that the pod accepts no passwords.
-func (p *podLogins) recordIntegrationLogins(name string, k CachedIntegration) (outdated []string) {
+func (p *loginResultsByPod) recordIntegrationLogins(name string, k CachedIntegration) (outdated []string) {
 	if p.lastSuccessByPod == nil {
 		p.lastSuccessByPod = map[string]time.Time{}
-		p.reportedLoginsEnded = map[string]string{}
+		p.loginsEndedURLByIntegration = map[string]string{}
 		p.rejected = map[string]map[string]bool{}
 	}
 
@@ -41,9 +41,9 @@ func (p *podLogins) recordIntegrationLogins(name string, k CachedIntegration) (o
 		p.rejected[pod][name] = true
 	}
 
-	delete(p.reportedLoginsEnded, name)
-	if k.Record.Reported.Reason == account.ReasonPasswordLoginsEnded {
-		p.reportedLoginsEnded[name] = pod
+	delete(p.loginsEndedURLByIntegration, name)
+	if k.Record.ReportedState.Reason == account.ReasonPasswordLoginsEnded {
+		p.loginsEndedURLByIntegration[name] = pod
 	}
 	return outdated
 }
@@ -52,7 +52,7 @@ func (p *podLogins) recordIntegrationLogins(name string, k CachedIntegration) (o
 func (c *Cache) integrationsWithLoginsEnded(serverURL string) (names []string) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	for name, pod := range c.lastPodLogins.reportedLoginsEnded {
+	for name, pod := range c.lastPodLogins.loginsEndedURLByIntegration {
 		if pod == serverURL {
 			names = append(names, name)
 		}

@@ -14,7 +14,7 @@ import (
 
 // Counts returns the number of integrations by state, and by kind of access (password, token or both).
 func (c *Cache) Counts(now time.Time) (states, access map[string]any) {
-	return c.integrationCounts.Counts(c, func(s account.Snapshot) account.State {
+	return c.stateAndAccessCounts.Counts(c, func(s account.Snapshot) account.State {
 		_, verdict := account.StateAt(s, now)
 		return verdict.State
 	})
@@ -78,18 +78,18 @@ func (c *Cache) parseRevision(text string) (revision int64, err error) {
 	return revision, nil
 }
 
-// integrationCounter counts integrations by state and kind of access. Only changed integrations are recounted. The zero value is ready to use.
-type integrationCounter struct {
-	mu         sync.Mutex
-	cacheEpoch string
-	revision   int64 // the cache's revision at the last count
-	countedAs  map[string]stateAndAccess
-	states     map[account.State]int
-	access     map[account.AccessKind]int
+// stateAndAccessCounter counts integrations by state and kind of access. Only changed integrations are recounted. The zero value is ready to use.
+type stateAndAccessCounter struct {
+	mu                   sync.Mutex
+	cacheEpoch           string
+	countedCacheRevision int64 // the cache's revision at the last count
+	countedAs            map[string]stateAndAccessKind
+	states               map[account.State]int
+	access               map[account.AccessKind]int
 }
 
-// stateAndAccess holds the state and the kind of access under which an integration was last counted.
-type stateAndAccess struct {
+// stateAndAccessKind holds the state and the kind of access under which an integration was last counted.
+type stateAndAccessKind struct {
 	state  account.State
 	access account.AccessKind
 }
@@ -98,7 +98,7 @@ type stateAndAccess struct {
 //
 // Counts does not hold c.mu while it counts, because a writer would wait for that lock, and all readers would then wait for the writer. An
 // integration that changes during the count gets a later revision or epoch than the one recorded here, so the next call counts it again.
-func (t *integrationCounter) Counts(c *Cache, judge func(account.Snapshot) account.State) (states, access map[string]any) {
+func (t *stateAndAccessCounter) Counts(c *Cache, judge func(account.Snapshot) account.State) (states, access map[string]any) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
@@ -110,20 +110,20 @@ func (t *integrationCounter) Counts(c *Cache, judge func(account.Snapshot) accou
 
 // takeChangedNames returns the integrations that have changed since its last call, or all of them if the cache's epoch has changed. It
 // saves the cache's revision for the next call. The caller must hold t.mu.
-func (t *integrationCounter) takeChangedNames(c *Cache) []string {
+func (t *stateAndAccessCounter) takeChangedNames(c *Cache) []string {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 
-	changed := c.namesChangedSince(t.revision)
+	changed := c.namesChangedSince(t.countedCacheRevision)
 	if t.cacheEpoch != c.epoch {
-		t.countedAs = make(map[string]stateAndAccess, len(c.integrations))
+		t.countedAs = make(map[string]stateAndAccessKind, len(c.integrations))
 		t.states = map[account.State]int{}
 		t.access = map[account.AccessKind]int{}
 		changed = slices.Collect(maps.Keys(c.integrations))
 	}
 
 	t.cacheEpoch = c.epoch
-	t.revision = c.revision
+	t.countedCacheRevision = c.revision
 	return changed
 }
 
@@ -139,7 +139,7 @@ func nonZeroCounts[Key ~string](counts map[Key]int) map[string]any {
 }
 
 // count updates the totals for one integration, which may have been deleted. The caller must hold t.mu.
-func (t *integrationCounter) count(c *Cache, name string, judge func(account.Snapshot) account.State) {
+func (t *stateAndAccessCounter) count(c *Cache, name string, judge func(account.Snapshot) account.State) {
 	if before, found := t.countedAs[name]; found {
 		delete(t.countedAs, name)
 		t.states[before.state]--
@@ -147,7 +147,7 @@ func (t *integrationCounter) count(c *Cache, name string, judge func(account.Sna
 	}
 
 	if snapshot, found := c.Snapshot(name); found {
-		as := stateAndAccess{judge(snapshot), snapshot.AccessKind()}
+		as := stateAndAccessKind{judge(snapshot), snapshot.AccessKind()}
 		t.countedAs[name] = as
 		t.states[as.state]++
 		t.access[as.access]++

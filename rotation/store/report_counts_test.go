@@ -38,13 +38,13 @@ func assertCounts(t *testing.T, c *Cache) {
 	t.Helper()
 	states := map[account.State]int{}
 	access := map[account.AccessKind]int{}
-	for _, name := range c.Names() {
+	for _, name := range c.IntegrationNames() {
 		s, _ := c.Snapshot(name)
 		states[judgeBySwitch(s)]++
 		access[s.AccessKind()]++
 	}
 
-	gotStates, gotAccess := c.integrationCounts.Counts(c, judgeBySwitch)
+	gotStates, gotAccess := c.stateAndAccessCounts.Counts(c, judgeBySwitch)
 	if !maps.Equal(gotStates, nonZeroCounts(states)) || !maps.Equal(gotAccess, nonZeroCounts(access)) {
 		t.Errorf("got the counts %v and %v, want %v and %v", gotStates, gotAccess, states, access)
 	}
@@ -58,7 +58,7 @@ func TestWriteDuringCount(t *testing.T) {
 		"deletion": func(c *Cache, judged string) { c.apply(removeIntegration(judged)) },
 		"creation": func(c *Cache, judged string) { c.apply(setDisabled("new-"+judged, true)) },
 		"deletion of all": func(c *Cache, _ string) {
-			for _, name := range c.Names() {
+			for _, name := range c.IntegrationNames() {
 				c.apply(removeIntegration(name))
 			}
 		},
@@ -71,7 +71,7 @@ func TestWriteDuringCount(t *testing.T) {
 			t.Parallel()
 			c := newCacheOf(5)
 
-			c.integrationCounts.Counts(c, func(s account.Snapshot) account.State {
+			c.stateAndAccessCounts.Counts(c, func(s account.Snapshot) account.State {
 				if !c.mu.TryLock() {
 					t.Fatal("the count holds the cache's lock")
 				}
@@ -97,7 +97,7 @@ func TestCountsStayRightUnderConcurrentWrites(t *testing.T) {
 		for range 2 {
 			reports.Go(func() {
 				for !written.Load() {
-					c.integrationCounts.Counts(c, func(s account.Snapshot) account.State {
+					c.stateAndAccessCounts.Counts(c, func(s account.Snapshot) account.State {
 						runtime.Gosched() // lets writes overlap the count on one processor too
 						return judgeBySwitch(s)
 					})

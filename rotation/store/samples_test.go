@@ -14,8 +14,8 @@ func TestEachStoredTypeHasValidSample(t *testing.T) {
 	t.Parallel()
 	entries := map[string]versioned{}
 	for _, entry := range []versioned{
-		&Config{}, &policyEntry{}, &IntegrationEntry{}, &recordEntry{}, &historyEntry{}, &healthEntry{}, &ledgerEntry{},
-		&auditEntry{}, &auditSinceEntry{}, &DirectoryEntry{}, &MoveApproval{}, &formerMoveTargetsEntry{}, &formerPasswordEntry{}, &SignerEntry{},
+		&Config{}, &policyEntry{}, &IntegrationEntry{}, &recordEntry{}, &historyEntry{}, &directoryHealthEntry{}, &ledgerEntry{},
+		&auditEntry{}, &auditSinceEntry{}, &DirectoryEntry{}, &MoveApproval{}, &endedMoveApprovalsEntry{}, &formerPasswordAgeEntry{}, &SignerEntry{},
 	} {
 		entries[reflect.TypeOf(entry).Elem().Name()] = entry
 	}

@@ -15,7 +15,7 @@ import (
 
 // entriesWithSecrets has each kind of entry that holds secrets, as released versions store it. SECRET and ZERO stand for a secret and a time.
 var entriesWithSecrets = map[string]struct {
-	kind Kind
+	kind EntryKind
 	json string
 }{
 	"a pair": {KindIntegration, `
@@ -53,7 +53,7 @@ func TestSecretsAreStoredButNeverPrinted(t *testing.T) {
 	expand := strings.NewReplacer("SECRET", `"Canary\u003c\u0026\"\\\n\u2028ü"`, "ZERO", `"0001-01-01T00:00:00Z"`, "\n\t\t", "")
 	for name, tt := range entriesWithSecrets {
 		want := expand.Replace(tt.json) + "\n"
-		d := disk{storage: &logical.InmemStorage{}}
+		d := jsonStorage{storage: &logical.InmemStorage{}}
 		entry := tt.kind.newEntry()
 		if err := (&logical.StorageEntry{Value: []byte(want)}).DecodeJSON(entry); err != nil {
 			t.Fatal(err)
@@ -75,11 +75,11 @@ func TestFingerprintKeyIsNeverPrinted(t *testing.T) {
 	if err := storage.Put(t.Context(), &logical.StorageEntry{Key: fingerprintSaltPath, Value: []byte("Canary")}); err != nil {
 		t.Fatal(err)
 	}
-	f := &fingerprinter{disk: disk{storage: storage}, keyLoadLock: make(chan struct{}, 1)}
+	f := &fingerprinter{disk: jsonStorage{storage: storage}, keyLoadLock: make(chan struct{}, 1)}
 	if _, err := f.fingerprint(t.Context(), "A@pod", secret.New("Some-Horse-1")); err != nil {
 		t.Fatal(err)
 	}
-	f.disk = disk{}
+	f.disk = jsonStorage{}
 	assertNotPrinted(t, f)
 }
 

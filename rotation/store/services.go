@@ -12,19 +12,19 @@ type SignerOrDirectory interface {
 	Entry
 	Allowlists() account.Allowlists
 	// permission returns what the signer or directory may do for a user of the named integration on a pod.
-	permission(integration, username, serverURL string) permission
+	permission(integration, username, serverURL string) permissionToServe
 }
 
-// A permission is the degree to which a signer or directory may serve an account. A higher value allows more.
-type permission int
+// A permissionToServe is the degree to which a signer or directory may serve an account. A higher value allows more.
+type permissionToServe int
 
 const (
-	notListed      permission = iota
-	listed                    // the allowlists match, but the pod is neither bound to the entry nor listed exactly
-	fullyPermitted            // the entry may also get tokens for that pod, or set passwords there
+	notListed      permissionToServe = iota
+	listed                           // the allowlists match, but the pod is neither bound to the entry nor listed exactly
+	fullyPermitted                   // the entry may also get tokens for that pod, or set passwords there
 )
 
-func permissionOf(listErr, addressErr error) permission {
+func permissionLevelOf(listErr, addressErr error) permissionToServe {
 	switch {
 	case listErr != nil:
 		return notListed
@@ -37,16 +37,16 @@ func permissionOf(listErr, addressErr error) permission {
 // Allowlists returns the signer's allowed_* fields.
 func (e SignerEntry) Allowlists() account.Allowlists { return e.Signer.Allowlists() }
 
-func (e SignerEntry) permission(integration, username, serverURL string) permission {
-	return permissionOf(e.Signer.Serves(integration, username, serverURL), e.Signer.PermitsAddress(serverURL))
+func (e SignerEntry) permission(integration, username, serverURL string) permissionToServe {
+	return permissionLevelOf(e.Signer.CheckIntegrationAllowed(integration, username, serverURL), e.Signer.CheckAddressAllowed(serverURL))
 }
 
 // Allowlists returns the directory's allowed_* fields.
 func (e DirectoryEntry) Allowlists() account.Allowlists { return e.ToAccount("").Allowlists() }
 
-func (e DirectoryEntry) permission(integration, username, serverURL string) permission {
+func (e DirectoryEntry) permission(integration, username, serverURL string) permissionToServe {
 	directory := e.ToAccount("")
-	return permissionOf(directory.Serves(integration, username, serverURL), directory.PermitsAddress(serverURL))
+	return permissionLevelOf(directory.CheckIntegrationAllowed(integration, username, serverURL), directory.CheckAddressAllowed(serverURL))
 }
 
 // CheckCrossPodOverwrite returns an error if a write would overwrite a signer or directory that is in use with one meant for another pod,
@@ -58,7 +58,7 @@ func CheckCrossPodOverwrite(c *Cache, ref Reference, old, next SignerOrDirectory
 	}
 
 	excluded := c.newlyExcludedIntegrations(ref, old, next)
-	if len(excluded) == 0 || len(c.integrationsPermittedMoreBy(next, old, c.Names())) == 0 {
+	if len(excluded) == 0 || len(c.integrationsPermittedMoreBy(next, old, c.IntegrationNames())) == 0 {
 		return nil
 	}
 	return usererror.New(usererror.InUse, "nothing was stored, because this write would give the %s %q to another pod, "+

@@ -50,9 +50,9 @@ func CheckClientNotShared(c *Cache, old, next Entry) error {
 	return nil
 }
 
-// sharedClientMessages returns warnings for the status of a stored integration that uses the same OAuth client as a directory, or nil. The
+// directorySharesClientWarnings returns warnings for the status of a stored integration that uses the same OAuth client as a directory, or nil. The
 // caller must hold c.mu.
-func sharedClientMessages(c *Cache, entry IntegrationEntry) []string {
+func directorySharesClientWarnings(c *Cache, entry IntegrationEntry) []string {
 	directory := c.directoryWithClient(clientOf(entry))
 	if directory == "" {
 		return nil

@@ -21,7 +21,7 @@ import (
 //	 "keys": [{"alias": "vault-fin-7ldzbf2g", "phase": "current", "not_after": "2028-01-04T09:00:00Z",
 //	  "certificate": "MIIC", "private": "MIIE"}]}
 type SignerEntry struct {
-	header
+	storageHeader
 	Signer   account.Signer `json:"signer"`
 	Keys     []SigningKey   `json:"keys"`
 	CACert   string         `json:"ca_cert,omitempty"`
@@ -33,8 +33,8 @@ type SignerEntry struct {
 // SigningKey is the stored form of a key and its certificate.
 type SigningKey struct {
 	account.SigningKey
-	Certificate string        `json:"certificate"`      // DER in Base64
-	Private     secret.Stored `json:"private,omitzero"` // PKCS #8 in Base64
+	CertificateBase64 string        `json:"certificate"`      // DER in Base64
+	Private           secret.Stored `json:"private,omitzero"` // PKCS #8 in Base64
 }
 
 func (e *SignerEntry) minVersion() int {
@@ -140,7 +140,7 @@ func (k SigningKey) SHA1() string {
 }
 
 func (k SigningKey) certificateDER() []byte {
-	der, _ := base64.StdEncoding.DecodeString(k.Certificate) // the engine encoded it, so it is valid
+	der, _ := base64.StdEncoding.DecodeString(k.CertificateBase64) // the engine encoded it, so it is valid
 	return der
 }
 

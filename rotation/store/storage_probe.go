@@ -12,9 +12,9 @@ import (
 // probeInterval is how often storage is tested while it refuses writes.
 const probeInterval = time.Minute
 
-// noteWrite records whether a write to storage failed, so that the status of integrations has a warning while their check results cannot be
+// recordStorageHealth records whether a write to storage failed, so that the status of integrations has a warning while their check results cannot be
 // stored. It ignores a write that its caller canceled, because that does not show whether storage works.
-func (s *Store) noteWrite(ctx context.Context, key string, err error) {
+func (s *Store) recordStorageHealth(ctx context.Context, key string, err error) {
 	failed := StorageFailed(err)
 	if err != nil && (!failed || errors.Is(ctx.Err(), context.Canceled)) {
 		return
@@ -52,9 +52,9 @@ func (c *Cache) lastWriteFailed() bool {
 	return c.writeFailing
 }
 
-// ProbeStorage tests storage after a failed write, until a write succeeds. Otherwise the status would warn about storage until the next
+// RunStorageProbeLoop tests storage after a failed write, until a write succeeds. Otherwise the status would warn about storage until the next
 // check. It returns when ctx ends.
-func (s *Store) ProbeStorage(ctx context.Context) {
+func (s *Store) RunStorageProbeLoop(ctx context.Context) {
 	for {
 		select {
 		case <-s.writeFailed:
@@ -64,18 +64,18 @@ func (s *Store) ProbeStorage(ctx context.Context) {
 			return
 		}
 		if s.cache.lastWriteFailed() {
-			s.probe(ctx)
+			s.writeAndDeleteProbeKey(ctx)
 		}
 		_ = s.flushAuditQueue(ctx) // on failure it signals s.writeFailed, so this loop tries again
 	}
 }
 
-func (s *Store) probe(ctx context.Context) {
+func (s *Store) writeAndDeleteProbeKey(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, jobs.SaveTimeout)
 	defer cancel()
-	err := s.disk.put(ctx, probeKey, &header{})
+	err := s.disk.put(ctx, probeKey, &storageHeader{})
 	if err == nil {
 		err = s.disk.delete(ctx, probeKey)
 	}
-	s.noteWrite(ctx, probeKey, err)
+	s.recordStorageHealth(ctx, probeKey, err)
 }

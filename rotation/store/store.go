@@ -26,7 +26,7 @@ type Vault interface {
 // Store reads and writes the entries of one mount.
 type Store struct {
 	vault        Vault
-	disk         disk
+	disk         jsonStorage
 	cache        *Cache
 	creds        *credsCache
 	fingerprints fingerprinter
@@ -40,14 +40,14 @@ type Store struct {
 	started               time.Time
 	auditSequence         atomic.Uint32 // orders audit events with equal times
 	allAuditEventsCopied  atomic.Bool   // true if all audit events stored inside entries are known to be in the audit record too
-	unsavedAuditEvents    eventQueue
+	unsavedAuditEvents    auditEventQueue
 	idsAnsweredSinceStart sync.Map // the accounts and signers for which Oracle has answered since the process started
 }
 
 // New returns a Store that calls onChange for each entry whose schedule may have changed. It does not read storage yet.
 func New(vault Vault, storage logical.Storage, onChange func(Reference)) *Store {
 	creds := &credsCache{writeFailed: make(chan struct{}, 1)}
-	d := disk{storage, creds}
+	d := jsonStorage{storage, creds}
 	return &Store{
 		vault:        vault,
 		disk:         d,

@@ -16,10 +16,10 @@ const refreshTimeout = 2 * time.Second
 // EntryWriter writes entries during an Update. Vault's storage has no transactions, so each write takes effect at once and is never rolled back.
 // Callers must write an entry before its check results or health.
 type EntryWriter struct {
-	store   *Store
-	stale   []Reference          // entries to read again before they are unlocked
-	changed []Reference          // entries to report to the scheduler
-	audit   []account.AuditEvent // events to copy to the audit record
+	store              *Store
+	stale              []Reference          // entries to read again before they are unlocked
+	changed            []Reference          // entries to report to the scheduler
+	pendingAuditEvents []account.AuditEvent // events to copy to the audit record
 }
 
 // Update locks the entry at ref and calls change, which reads from the Store and writes through tx. If a write failed, Update reloads
@@ -70,7 +70,7 @@ func UpdateEntry[R any](
 
 // inLockOrder sorts references into the one order in which they are locked, which prevents deadlocks.
 func inLockOrder(refs []Reference) []Reference {
-	order := []Kind{KindIntegration, KindPolicy, KindDirectory, KindSigner, kindClient}
+	order := []EntryKind{KindIntegration, KindPolicy, KindDirectory, KindSigner, kindClient}
 	slices.SortFunc(refs, func(a, b Reference) int { return slices.Index(order, a.Kind) - slices.Index(order, b.Kind) })
 	return refs
 }
@@ -91,9 +91,9 @@ func runLocked[R any](ctx context.Context, tx *EntryWriter, refs []Reference, ch
 		tx.refresh(ctx, ref)
 	}
 
-	if err := tx.store.storeAuditEvents(ctx, tx.audit...); err != nil {
-		event := tx.audit[0]
-		tx.store.vault.Logger().Warn("failed to write an audit event; will retry", event.EntryType, event.Name, "error", err)
+	if err := tx.store.storeAuditEvents(ctx, tx.pendingAuditEvents...); err != nil {
+		event := tx.pendingAuditEvents[0]
+		tx.store.vault.Logger().Warn("failed to write an audit event; will retry", event.EntryType, event.EntryName, "error", err)
 	}
 	return result, err
 }
@@ -109,7 +109,7 @@ func (tx *EntryWriter) reportChanges() {
 // EntryWriter use it.
 func (tx *EntryWriter) putOrDeleteKey(ctx context.Context, ref Reference, key string, value versioned) error {
 	err := tx.store.disk.putOrDelete(ctx, key, value)
-	tx.store.noteWrite(ctx, key, err)
+	tx.store.recordStorageHealth(ctx, key, err)
 	if err != nil {
 		tx.stale = append(tx.stale, ref)
 	}
@@ -223,7 +223,7 @@ func (tx *EntryWriter) Delete(ctx context.Context, ref Reference) error {
 	}
 
 	// A deleted entry cannot hold the audit event of its own deletion, so first record the deletion as requested in the audit record.
-	deletedEvents, err := tx.store.auditDeletion(ctx, ref)
+	deletedEvents, err := tx.store.beginDeletionAudit(ctx, ref)
 	if err != nil {
 		return err
 	}
@@ -233,7 +233,7 @@ func (tx *EntryWriter) Delete(ctx context.Context, ref Reference) error {
 		if err := tx.putOrDeleteKey(ctx, ref, key, nil); err != nil {
 			return err
 		}
-		tx.audit = deletedEvents // the first key is the entry itself, so it is deleted even if deleting a later key fails
+		tx.pendingAuditEvents = deletedEvents // the first key is the entry itself, so it is deleted even if deleting a later key fails
 	}
 	tx.publish(edit)
 
@@ -258,7 +258,7 @@ func (tx *EntryWriter) PutIntegration(ctx context.Context, entry IntegrationEntr
 		}
 	}))
 	if err == nil {
-		tx.store.sendEvent(ctx, eventWritten, name, after.Record.Reported)
+		tx.store.sendEvent(ctx, eventWritten, name, after.Record.ReportedState)
 	}
 
 	return err
@@ -280,20 +280,20 @@ func (tx *EntryWriter) writeRecords(ctx context.Context, before, after account.S
 	name := after.Integration.Name
 	id := after.Integration.ID
 	cached, _ := s.cache.Integration(name)
-	if cached.Recent.IntegrationID != id { // left behind by a deleted integration
+	if cached.RecentEvents.IntegrationID != id { // left behind by a deleted integration
 		cached.checkResults = checkResults{}
 	}
 
 	// The new history events are the event for this update, followed by one event for each change of a user's roles.
-	change.Entity = EntityOf(ctx, change.Actor)
-	events := account.EventsOf(before, after, after.Record.Reported, change)
-	roles, roleEvents := s.auditRoles(ctx, cached, after, change.At)
-	after.Record.Reported.Seq += int64(len(roleEvents))
+	change.ActorEntity = EntityOf(ctx, change.Actor)
+	events := account.EventsOf(before, after, after.Record.ReportedState, change)
+	roles, roleEvents := s.writeRoleAuditEvents(ctx, cached, after, change.At)
+	after.Record.ReportedState.Seq += int64(len(roleEvents))
 
 	// The record holds only the recent events. Move the others to the history.
-	recent, older := cached.Recent.AppendAndSplitRecent(id, append(events, roleEvents...)...)
+	recent, older := cached.RecentEvents.AppendAndSplitRecent(id, append(events, roleEvents...)...)
 	if len(older) > 0 {
-		history, err := s.History(ctx, name)
+		history, err := s.OlderHistory(ctx, name)
 		if err != nil {
 			tx.stale = append(tx.stale, IntegrationRef(name))
 			return checkResults{}, err
@@ -304,12 +304,12 @@ func (tx *EntryWriter) writeRecords(ctx context.Context, before, after account.S
 	}
 
 	entry := recordEntry{
-		Record:       after.Record,
-		Readers:      s.cache.PasswordReaders(name),
-		TokenRead:    after.Usage.TokenReadAt,
-		RecentEvents: recent.Events,
-		ReadsSince:   cmp.Or(cached.ReadsSince, change.At),
-		Roles:        roles,
+		Record:          after.Record,
+		PasswordReaders: s.cache.PasswordReaders(name),
+		TokenRead:       after.Usage.TokenReadAt,
+		RecentEvents:    recent.Events,
+		ReadsSince:      cmp.Or(cached.ReadsSince, change.At),
+		Roles:           roles,
 	}
 	if after.Standby != nil {
 		entry.Standby = new(after.Standby.Record)
@@ -321,9 +321,9 @@ func (tx *EntryWriter) writeRecords(ctx context.Context, before, after account.S
 		return checkResults{}, err
 	}
 
-	s.announceStateChange(ctx, name, before.EffectiveRecord().Reported, after.Record.Reported)
+	s.announceStateChange(ctx, name, before.EffectiveRecord().ReportedState, after.Record.ReportedState)
 	results := entry.results()
-	results.Recent = recent
+	results.RecentEvents = recent
 	return results, nil
 }
 
@@ -338,7 +338,7 @@ func (tx *EntryWriter) PutDirectory(ctx context.Context, name string, entry Dire
 func (tx *EntryWriter) PutHealth(ctx context.Context, name string, look oracle.LookupResult, now time.Time) error {
 	cached, _ := tx.store.cache.Directory(name)
 	health, _ := cached.Health.AfterLookup(cached.Entry.ToAccount(name), look, now)
-	err := tx.putOrDeleteKey(ctx, DirectoryRef(name), directoryHealthPrefix+name, &healthEntry{DirectoryID: cached.Entry.ID, Health: health})
+	err := tx.putOrDeleteKey(ctx, DirectoryRef(name), directoryHealthPrefix+name, &directoryHealthEntry{DirectoryID: cached.Entry.ID, Health: health})
 	if err == nil {
 		tx.publish(setHealth(name, health))
 	}

@@ -13,31 +13,31 @@ import (
 // maxPasswordReaders limits the clients remembered per password. A short list is enough to find applications that still need the password.
 const maxPasswordReaders = 20
 
-// Reader identifies a client that read a password. Readers are stored with each check.
-type Reader struct {
-	Name   string    `json:"display_name"` // as Vault shows it
-	Entity string    `json:"entity_id,omitempty"`
-	Time   time.Time `json:"time"` // the time of the last read
+// PasswordReader identifies a client that read a password. Readers are stored with each check.
+type PasswordReader struct {
+	Name       string    `json:"display_name"` // as Vault shows it
+	EntityID   string    `json:"entity_id,omitempty"`
+	LastReadAt time.Time `json:"time"` // the time of the last read
 }
 
 // withReader adds or updates a reader. If the list is full, the least recent reader is dropped.
-func withReader(readers []Reader, one Reader) []Reader {
-	at := slices.IndexFunc(readers, func(r Reader) bool { return r.Name == one.Name && r.Entity == one.Entity })
+func withReader(readers []PasswordReader, one PasswordReader) []PasswordReader {
+	at := slices.IndexFunc(readers, func(r PasswordReader) bool { return r.Name == one.Name && r.EntityID == one.EntityID })
 	switch {
 	case at >= 0:
-		if one.Time.After(readers[at].Time) {
-			readers[at].Time = one.Time
+		if one.LastReadAt.After(readers[at].LastReadAt) {
+			readers[at].LastReadAt = one.LastReadAt
 		}
 	case len(readers) < maxPasswordReaders:
 		readers = append(readers, one)
 	default:
 		oldest := 0
 		for i, r := range readers {
-			if r.Time.Before(readers[oldest].Time) {
+			if r.LastReadAt.Before(readers[oldest].LastReadAt) {
 				oldest = i
 			}
 		}
-		if one.Time.After(readers[oldest].Time) {
+		if one.LastReadAt.After(readers[oldest].LastReadAt) {
 			readers[oldest] = one
 		}
 	}
@@ -46,16 +46,16 @@ func withReader(readers []Reader, one Reader) []Reader {
 }
 
 // PasswordReaders returns the recent readers of a password, the latest first.
-func (c *Cache) PasswordReaders(name string) []Reader {
+func (c *Cache) PasswordReaders(name string) []PasswordReader {
 	stored, _ := c.Integration(name)
-	return c.credentialReads.mergedReaders(name, stored.readers)
+	return c.credentialReads.mergedReaders(name, stored.passwordReaders)
 }
 
 // RecentReaders returns the names of the clients that read a password within account.UsageWindow.
 func (c *Cache) RecentReaders(name string, now time.Time) (names []string) {
 	for _, reader := range c.PasswordReaders(name) {
-		if now.Sub(reader.Time) < account.UsageWindow {
-			names = append(names, cmp.Or(reader.Name, reader.Entity, "unknown"))
+		if now.Sub(reader.LastReadAt) < account.UsageWindow {
+			names = append(names, cmp.Or(reader.Name, reader.EntityID, "unknown"))
 		}
 	}
 	return names
@@ -67,14 +67,14 @@ func (c *Cache) RecentReaders(name string, now time.Time) (names []string) {
 func (c *Cache) HasUnsavedRead(name string) bool {
 	cached, _ := c.Integration(name)
 	var stored time.Time
-	if len(cached.readers) > 0 {
-		stored = cached.readers[0].Time
+	if len(cached.passwordReaders) > 0 {
+		stored = cached.passwordReaders[0].LastReadAt
 	}
 	return cached.Entry.Signer != "" && c.credentialReads.lastReads(name, cached.checkResults).PasswordReadAt.Sub(stored) > account.Day
 }
 
 // mergedReaders merges the stored readers with those in memory.
-func (u *usage) mergedReaders(name string, stored []Reader) []Reader {
+func (u *readTracker) mergedReaders(name string, stored []PasswordReader) []PasswordReader {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 
@@ -90,7 +90,7 @@ func (u *usage) mergedReaders(name string, stored []Reader) []Reader {
 		}
 	}
 
-	slices.SortFunc(all, func(a, z Reader) int { return z.Time.Compare(a.Time) })
+	slices.SortFunc(all, func(a, z PasswordReader) int { return z.LastReadAt.Compare(a.LastReadAt) })
 	return all
 }
 
@@ -101,28 +101,28 @@ const (
 	maxReaders = 1000
 )
 
-// usage counts reads of credentials since the process started. It is kept in memory, because a storage write would cost more than
+// readTracker counts reads of credentials since the process started. It is kept in memory, because a storage write would cost more than
 // the read. The zero value is ready to use.
-type usage struct {
+type readTracker struct {
 	mu     sync.Mutex
 	since  time.Time
 	byName map[string]*integrationReads
 }
 
 type integrationReads struct {
-	lastNonTokenRead   time.Time     // the last read of a password or a client secret
-	lastPasswordReadAt time.Time     // the last read of a password
-	lastTokenRequestAt time.Time     // the last request for a token
-	lastStateQueryAt   time.Time     // the last read that asked for the password state
-	served             [2]servedTTL  // for the last two credential versions, indexed by version%2
-	hours              []hourOfReads // unsorted; only hours with reads, at most usageHours
-	readers            []Reader      // the most recent readers, unsorted
+	lastNonTokenRead        time.Time            // the last read of a password or a client secret
+	lastPasswordReadAt      time.Time            // the last read of a password
+	lastTokenRequestAt      time.Time            // the last request for a token
+	lastPasswordStateReadAt time.Time            // the last read that asked for the password state
+	servedTTLByVersion      [2]readerCacheExpiry // for the last two credential versions, indexed by version%2
+	hours                   []hourOfReads        // unsorted; only hours with reads, at most usageHours
+	readers                 []PasswordReader     // the most recent readers, unsorted
 }
 
-// A servedTTL holds the latest time until which any reader was told to keep one version of a credential.
-type servedTTL struct {
-	version int
-	until   time.Time
+// A readerCacheExpiry holds the latest time until which any reader was told to keep one version of a credential.
+type readerCacheExpiry struct {
+	version         int
+	latestTTLExpiry time.Time
 }
 
 type hourOfReads struct {
@@ -139,15 +139,15 @@ type UsageReport struct {
 	Since      time.Time
 }
 
-// recordRead records a password read, and reports whether it is the first in 24 hours. The entity is empty for a root token.
-func (u *usage) recordRead(name, entity, displayName string, now time.Time) (first bool) {
+// recordPasswordRead records a password read, and reports whether it is the first in 24 hours. The entity is empty for a root token.
+func (u *readTracker) recordPasswordRead(name, entity, displayName string, now time.Time) (first bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 
-	r := u.reads(name, now)
+	r := u.getOrCreateReads(name, now)
 	first = now.Sub(r.lastPasswordReadAt) > account.Day
 	r.lastPasswordReadAt = now
-	r.readers = withReader(r.readers, Reader{displayName, entity, now.UTC().Truncate(time.Second)})
+	r.readers = withReader(r.readers, PasswordReader{displayName, entity, now.UTC().Truncate(time.Second)})
 	r.count(entity, now)
 	return first
 }
@@ -162,7 +162,7 @@ func (r *integrationReads) count(entity string, now time.Time) {
 	}
 }
 
-func (u *usage) reads(name string, now time.Time) *integrationReads {
+func (u *readTracker) getOrCreateReads(name string, now time.Time) *integrationReads {
 	u.start(now)
 	if u.byName[name] == nil {
 		u.byName[name] = &integrationReads{}
@@ -171,20 +171,20 @@ func (u *usage) reads(name string, now time.Time) *integrationReads {
 }
 
 // recordTokenRead records a request for a token, and reports whether it is the first in 24 hours.
-func (u *usage) recordTokenRead(name string, now time.Time) (first bool) {
+func (u *readTracker) recordTokenRead(name string, now time.Time) (first bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	r := u.reads(name, now)
+	r := u.getOrCreateReads(name, now)
 	first = now.Sub(r.lastTokenRequestAt) > account.Day
 	r.lastTokenRequestAt = now
 	return first
 }
 
 // lastReads returns the times of the last reads, from storage or memory, whichever is later.
-func (u *usage) lastReads(name string, stored checkResults) account.Usage {
+func (u *readTracker) lastReads(name string, stored checkResults) account.Usage {
 	last := account.Usage{TokenReadAt: stored.tokenRead}
-	for _, reader := range stored.readers {
-		last.PasswordReadAt = clock.Later(last.PasswordReadAt, reader.Time)
+	for _, reader := range stored.passwordReaders {
+		last.PasswordReadAt = clock.Later(last.PasswordReadAt, reader.LastReadAt)
 	}
 
 	u.mu.Lock()
@@ -197,27 +197,27 @@ func (u *usage) lastReads(name string, stored checkResults) account.Usage {
 	return account.Usage{
 		PasswordReadAt: last.PasswordReadAt.UTC().Truncate(time.Second),
 		TokenReadAt:    last.TokenReadAt.UTC().Truncate(time.Second),
-		Since:          stored.ReadsSince,
+		RecordedSince:  stored.ReadsSince,
 	}
 }
 
 // RecordPasswordRead records that a client read the password. If the integration has a signer, the first read in 24 hours notifies
 // the scheduler, because the status's severity depends on whether clients use the password or tokens.
 func (s *Store) RecordPasswordRead(name string, entry IntegrationEntry, entity, displayName string) {
-	if s.cache.credentialReads.recordRead(name, entity, displayName, clock.Now()) && entry.Signer != "" {
+	if s.cache.credentialReads.recordPasswordRead(name, entity, displayName, clock.Now()) && entry.Signer != "" {
 		s.onChange(IntegrationRef(name))
 	}
 }
 
-// RecordSecretRead counts a read of a client secret. It does not count as a password read, which would make it seem that applications still
+// RecordClientSecretRead counts a read of a client secret. It does not count as a password read, which would make it seem that applications still
 // need a password that was removed from the integration.
-func (s *Store) RecordSecretRead(name, entity string) {
+func (s *Store) RecordClientSecretRead(name, entity string) {
 	u := &s.cache.credentialReads
 	u.mu.Lock()
 	defer u.mu.Unlock()
 
 	now := clock.Now()
-	u.reads(name, now).count(entity, now)
+	u.getOrCreateReads(name, now).count(entity, now)
 }
 
 // RecordTokenRead records that an application asked for a token, whether or not it got one.
@@ -228,21 +228,21 @@ func (s *Store) RecordTokenRead(name string) {
 	}
 }
 
-func (u *usage) recordPasswordStateQuery(name string, now time.Time) {
+func (u *readTracker) recordPasswordStateQuery(name string, now time.Time) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if r, found := u.byName[name]; found {
-		r.lastStateQueryAt = now
+		r.lastPasswordStateReadAt = now
 	}
 }
 
-// stateQueriedRecently reports whether a client read password_state within the last account.RotationNotice, and so may still rely on the
+// passwordStateReadRecently reports whether a client read password_state within the last account.RotationNotice, and so may still rely on the
 // answer.
-func (u *usage) stateQueriedRecently(name string, now time.Time) bool {
+func (u *readTracker) passwordStateReadRecently(name string, now time.Time) bool {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	r, found := u.byName[name]
-	return found && now.Sub(r.lastStateQueryAt) < account.RotationNotice
+	return found && now.Sub(r.lastPasswordStateReadAt) < account.RotationNotice
 }
 
 // counter returns the counter for an hour. It reuses an expired counter if possible.
@@ -267,14 +267,14 @@ func (r *integrationReads) counter(hour int64) *hourOfReads {
 	return &r.hours[free]
 }
 
-func (u *usage) start(now time.Time) {
+func (u *readTracker) start(now time.Time) {
 	if u.byName == nil {
 		u.byName = map[string]*integrationReads{}
 		u.since = now
 	}
 }
 
-func (u *usage) report(name string, now time.Time) UsageReport {
+func (u *readTracker) report(name string, now time.Time) UsageReport {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 
@@ -300,7 +300,7 @@ func (u *usage) report(name string, now time.Time) UsageReport {
 	return report
 }
 
-func (u *usage) forget(name string) {
+func (u *readTracker) forget(name string) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	delete(u.byName, name)
@@ -323,19 +323,19 @@ func (s *Store) RecordTTL(name string, version int, until time.Time) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if r, found := u.byName[name]; found {
-		if last := &r.served[version%2]; last.version != version || until.After(last.until) {
-			*last = servedTTL{version, until}
+		if last := &r.servedTTLByVersion[version%2]; last.version != version || until.After(last.latestTTLExpiry) {
+			*last = readerCacheExpiry{version, until}
 		}
 	}
 }
 
-// ServedUntil returns the time until which a reader may keep a version of the credential. The ttl of a read from before this process
+// ReadersMayCacheUntil returns the time until which a reader may keep a version of the credential. The ttl of a read from before this process
 // started is unknown, so it assumes account.MaxCredentialTTL for such reads.
-func (s *Store) ServedUntil(name string, version int) (until time.Time) {
+func (s *Store) ReadersMayCacheUntil(name string, version int) (until time.Time) {
 	cached, _ := s.cache.Integration(name)
-	for _, reader := range cached.readers {
-		if reader.Time.Before(s.started.Truncate(time.Second)) && (version < cached.Entry.CredentialVersion || cached.Entry.BecameCurrent.Before(s.started)) {
-			until = clock.Later(until, reader.Time.Add(account.MaxCredentialTTL))
+	for _, reader := range cached.passwordReaders {
+		if reader.LastReadAt.Before(s.started.Truncate(time.Second)) && (version < cached.Entry.CredentialVersion || cached.Entry.CredentialStoredAt.Before(s.started)) {
+			until = clock.Later(until, reader.LastReadAt.Add(account.MaxCredentialTTL))
 		}
 	}
 
@@ -343,8 +343,8 @@ func (s *Store) ServedUntil(name string, version int) (until time.Time) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 
-	if r, found := u.byName[name]; found && r.served[version%2].version == version {
-		until = clock.Later(until, r.served[version%2].until)
+	if r, found := u.byName[name]; found && r.servedTTLByVersion[version%2].version == version {
+		until = clock.Later(until, r.servedTTLByVersion[version%2].latestTTLExpiry)
 	}
 	return until
 }

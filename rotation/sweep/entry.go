@@ -6,10 +6,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// entry is the scheduling state of one job.
-type entry struct {
+// jobState is the scheduling state of one job.
+type jobState struct {
 	name        string
-	times       JobTimes
+	times       JobSchedule
 	inHostQueue bool // the job is due, and waits in Sweeper.queues for its start
 	running     bool
 	// notBefore delays the retry of a job whose result could not be stored. The job still counts as due.
@@ -22,15 +22,15 @@ type entry struct {
 	earliestTimesItem heapItem
 }
 
-func newEntry(name string) *entry {
-	e := &entry{name: name}
+func newEntry(name string) *jobState {
+	e := &jobState{name: name}
 	e.nextRunsItem.entry = e
 	e.earliestTimesItem.entry = e
 	return e
 }
 
 // nextRunAt returns when the job runs next, or zero if it is not scheduled.
-func (e *entry) nextRunAt() time.Time {
+func (e *jobState) nextRunAt() time.Time {
 	at := e.times.DueAt
 	if at.IsZero() || (!e.times.StatusChangeAt.IsZero() && e.times.StatusChangeAt.Before(at)) {
 		at = e.times.StatusChangeAt
@@ -41,12 +41,12 @@ func (e *entry) nextRunAt() time.Time {
 	return clock.Later(at, e.notBefore)
 }
 
-func (e *entry) isDue(now time.Time) bool {
+func (e *jobState) isDue(now time.Time) bool {
 	return !e.times.DueAt.IsZero() && !e.times.DueAt.After(now)
 }
 
 // earliest returns the earliest non-zero time, or zero if there is none.
-func (t JobTimes) earliest() time.Time {
+func (t JobSchedule) earliest() time.Time {
 	first := t.DueAt
 	for _, at := range []time.Time{t.StatusChangeAt, t.NextCheckSlotAt} {
 		if first.IsZero() || (!at.IsZero() && at.Before(first)) {

@@ -45,11 +45,11 @@ func newWork(limits sweep.Limits) *fakeWork {
 
 func (w *fakeWork) add(name, host string, due time.Time) { w.due[name], w.hosts[name] = due, host }
 
-func (w *fakeWork) TimesOf(name string, now time.Time) (sweep.JobTimes, bool) {
+func (w *fakeWork) TimesOf(name string, now time.Time) (sweep.JobSchedule, bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	due, found := w.due[name]
-	times := sweep.JobTimes{Host: w.hosts[name], DueAt: due}
+	times := sweep.JobSchedule{Host: w.hosts[name], DueAt: due}
 	if w.unsaved {
 		times.StatusChangeAt = now
 	}
@@ -159,4 +159,4 @@ func startSweeper(t *testing.T, w *fakeWork) *sweep.Sweeper {
 	return s
 }
 
-var limits = sweep.Limits{MaxJobs: 16, MaxJobsPerHost: 4, AutoStartJobs: true}
+var limits = sweep.Limits{MaxJobs: 16, MaxJobsPerHost: 4, StartJobsWhenDue: true}

@@ -7,7 +7,7 @@ import (
 
 // A heapItem is an entry's place in one timeHeap.
 type heapItem struct {
-	entry *entry
+	entry *jobState
 	at    time.Time // zero while the item is not in the heap
 	index int
 }
@@ -29,7 +29,7 @@ func (h *timeHeap) set(item *heapItem, at time.Time) {
 func (h *timeHeap) remove(item *heapItem) { h.set(item, time.Time{}) }
 
 // popDue removes and returns the first entry, if its time has been reached.
-func (h *timeHeap) popDue(now time.Time) (*entry, bool) {
+func (h *timeHeap) popDue(now time.Time) (*jobState, bool) {
 	if len(*h) == 0 || (*h)[0].at.After(now) {
 		return nil, false
 	}

@@ -98,7 +98,7 @@ func (p *permit) Take(ctx context.Context) error {
 	if p.sweeper.cancelWait(turn) {
 		return ErrNoPermit
 	}
-	p.sweeper.noteTaken(p)
+	p.sweeper.recordPermitTakenAt(p)
 	if p.sweeper.stopping() {
 		return ErrNoPermit
 	}
@@ -151,7 +151,7 @@ func (s *Sweeper) cancelWait(turn chan struct{}) bool {
 	return at >= 0
 }
 
-func (s *Sweeper) noteTaken(p *permit) {
+func (s *Sweeper) recordPermitTakenAt(p *permit) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	p.takenAt = clock.Monotonic()

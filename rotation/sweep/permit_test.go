@@ -64,7 +64,7 @@ func TestNoCheckPreparesWhilePermitsAreStuck(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newFleet(4000)
-		w.loadTime, w.limits = 10*time.Millisecond, sweep.Limits{MaxJobs: 64, MaxJobsPerHost: 16, AutoStartJobs: true}
+		w.loadTime, w.limits = 10*time.Millisecond, sweep.Limits{MaxJobs: 64, MaxJobsPerHost: 16, StartJobsWhenDue: true}
 		startSweeper(t, w)
 		time.Sleep(10*time.Second + 500*time.Millisecond)
 		w.setLatency(10 * time.Minute)

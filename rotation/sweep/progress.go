@@ -90,7 +90,7 @@ func (s *Sweeper) LastSweepTimes() LastSweep {
 	return s.last
 }
 
-// Due returns the names of the jobs for which DueAt, StatusChangeAt or NextCheckSlotAt of their JobTimes has been reached.
+// Due returns the names of the jobs for which DueAt, StatusChangeAt or NextCheckSlotAt of their JobSchedule has been reached.
 func (s *Sweeper) Due(now time.Time) []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()

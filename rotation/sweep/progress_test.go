@@ -12,7 +12,7 @@ func TestSweepWithoutLimitWaitsForRunningJobs(t *testing.T) {
 	t.Parallel()
 	for limit, want := range map[int]int{0: 2, 1: 1} {
 		synctest.Test(t, func(t *testing.T) {
-			w := newWork(sweep.Limits{MaxJobs: 2, MaxJobsPerHost: 2, AutoStartJobs: true})
+			w := newWork(sweep.Limits{MaxJobs: 2, MaxJobsPerHost: 2, StartJobsWhenDue: true})
 			w.latency["pod"] = 5 * time.Second
 			w.add("first", "pod", time.Now())
 			w.add("second", "pod", time.Now().Add(time.Second))

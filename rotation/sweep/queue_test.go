@@ -14,11 +14,11 @@ const benchSize = 10_000
 
 // newBenchQueue returns a sweeper whose integrations become due at intervals of one second from accounttest.Start.
 func newBenchQueue(size int) (*sweep.Sweeper, *timetable) {
-	work := &timetable{times: map[string]sweep.JobTimes{}}
+	work := &timetable{times: map[string]sweep.JobSchedule{}}
 	sweeper := sweep.NewSweeper(work)
 	for n := range size {
 		name := fmt.Sprintf("i-%06d", n)
-		work.times[name] = sweep.JobTimes{Host: fmt.Sprintf("pod-%02d", n%50), DueAt: accounttest.Start.Add(time.Duration(n) * time.Second)}
+		work.times[name] = sweep.JobSchedule{Host: fmt.Sprintf("pod-%02d", n%50), DueAt: accounttest.Start.Add(time.Duration(n) * time.Second)}
 		sweeper.Reschedule(name)
 	}
 	return sweeper, work

@@ -16,10 +16,10 @@ import (
 type timetable struct {
 	fakeWork
 	mu    sync.Mutex
-	times map[string]sweep.JobTimes
+	times map[string]sweep.JobSchedule
 }
 
-func (w *timetable) TimesOf(name string, _ time.Time) (sweep.JobTimes, bool) {
+func (w *timetable) TimesOf(name string, _ time.Time) (sweep.JobSchedule, bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	times, found := w.times[name]
@@ -31,7 +31,7 @@ func TestDueMatchesFullScan(t *testing.T) {
 	t.Parallel()
 	epoch := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	rapid.Check(t, func(t *rapid.T) {
-		work := &timetable{times: map[string]sweep.JobTimes{}}
+		work := &timetable{times: map[string]sweep.JobSchedule{}}
 		sweeper := sweep.NewSweeper(work)
 
 		at := rapid.Custom(func(t *rapid.T) time.Time {
@@ -46,7 +46,7 @@ func TestDueMatchesFullScan(t *testing.T) {
 			if rapid.IntRange(0, 5).Draw(t, "deleted") == 0 {
 				delete(work.times, name)
 			} else {
-				work.times[name] = sweep.JobTimes{DueAt: at.Draw(t, "due"), StatusChangeAt: at.Draw(t, "wake"), NextCheckSlotAt: at.Draw(t, "slot")}
+				work.times[name] = sweep.JobSchedule{DueAt: at.Draw(t, "due"), StatusChangeAt: at.Draw(t, "wake"), NextCheckSlotAt: at.Draw(t, "slot")}
 			}
 			sweeper.Reschedule(name)
 		}
@@ -72,21 +72,21 @@ func TestDueAfterClockIsSetBack(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	ahead := now.Add(365 * 24 * time.Hour)
-	work := &timetable{times: map[string]sweep.JobTimes{"gl": {DueAt: ahead.Add(time.Hour), NextCheckSlotAt: ahead.Add(time.Hour)}}}
+	work := &timetable{times: map[string]sweep.JobSchedule{"gl": {DueAt: ahead.Add(time.Hour), NextCheckSlotAt: ahead.Add(time.Hour)}}}
 	sweeper := sweep.NewSweeper(work)
 	sweeper.Reschedule("gl")
 	if got := sweeper.Due(ahead); len(got) > 0 {
 		t.Fatalf("before its time %q came up", got)
 	}
 
-	work.times["gl"] = sweep.JobTimes{DueAt: now, NextCheckSlotAt: now} // the engine reports this if a stored time lies in the future
+	work.times["gl"] = sweep.JobSchedule{DueAt: now, NextCheckSlotAt: now} // the engine reports this if a stored time lies in the future
 	if got := sweeper.Due(now); !slices.Equal(got, []string{"gl"}) {
 		t.Errorf("after the clock was set back %q came up", got)
 	}
 
-	work.times["gl"] = sweep.JobTimes{DueAt: now.Add(time.Hour)}
+	work.times["gl"] = sweep.JobSchedule{DueAt: now.Add(time.Hour)}
 	sweeper.Reschedule("gl")
-	work.times["gl"] = sweep.JobTimes{DueAt: now}
+	work.times["gl"] = sweep.JobSchedule{DueAt: now}
 	if got := sweeper.Due(now.Add(-time.Minute)); len(got) > 0 {
 		t.Errorf("after a minute back, which is no other time, %q came up", got)
 	}

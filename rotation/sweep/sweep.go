@@ -14,12 +14,12 @@ import (
 type Limits struct {
 	MaxJobs        int
 	MaxJobsPerHost int
-	// AutoStartJobs makes the Sweeper start jobs as soon as they are due. If it is false, due jobs wait for a call of BeginOrJoin.
-	AutoStartJobs bool
+	// StartJobsWhenDue makes the Sweeper start jobs as soon as they are due. If it is false, due jobs wait for a call of BeginOrJoin.
+	StartJobsWhenDue bool
 }
 
-// JobTimes holds the host and the upcoming times of one job.
-type JobTimes struct {
+// JobSchedule holds the host and the upcoming times of one job.
+type JobSchedule struct {
 	Host            string
 	DueAt           time.Time // when the next check or rotation will run; zero while waiting for an operator
 	StatusChangeAt  time.Time // when time alone next changes the status, as by an expiry; zero if never
@@ -28,7 +28,7 @@ type JobTimes struct {
 
 // JobRunner supplies the jobs of a Sweeper. TimesOf is called with the sweeper's lock held, so it must not read storage.
 type JobRunner interface {
-	TimesOf(name string, now time.Time) (times JobTimes, found bool)
+	TimesOf(name string, now time.Time) (times JobSchedule, found bool)
 	Limits() Limits
 	// RunJob runs the named job. It must take the permit before its first request to Oracle, and may release it after the last.
 	RunJob(ctx context.Context, name string, permit Permit) Result
@@ -37,7 +37,7 @@ type JobRunner interface {
 // Result is the outcome of one job in a sweep.
 type Result struct {
 	Name     string
-	Action   account.Action
+	Action   account.SweepAction
 	State    account.State
 	Reason   string // the reason for State, or why the job was skipped
 	DueSince time.Time
@@ -53,15 +53,15 @@ type Sweeper struct {
 	jobRunner JobRunner
 
 	mu                sync.Mutex
-	nextRuns          timeHeap            // by the time of the next run; a waiting or running job is not in it
-	earliestTimes     timeHeap            // by JobTimes.earliest; includes waiting and running jobs, so Due and Backlog need no full scan
-	queues            map[string][]*entry // waiting jobs by host, oldest first
-	queuedHosts       []string            // hosts with waiting jobs, in round-robin order
+	nextRuns          timeHeap               // by the time of the next run; a waiting or running job is not in it
+	earliestTimes     timeHeap               // by JobSchedule.earliest; includes waiting and running jobs, so Due and Backlog need no full scan
+	queues            map[string][]*jobState // waiting jobs by host, oldest first
+	queuedHosts       []string               // hosts with waiting jobs, in round-robin order
 	runningJobsByHost map[string]int
 	slowHosts         map[string]bool // hosts whose last job took at least slowJobThreshold
 	permits           permits
 	latestClockTime   time.Time // latest wall-clock time seen
-	entries           map[string]*entry
+	entries           map[string]*jobState
 	current           *Sweep
 	last              LastSweep
 	changed           chan struct{}
@@ -76,10 +76,10 @@ type LastSweep struct{ Started, Finished time.Time }
 func NewSweeper(runner JobRunner) *Sweeper {
 	return &Sweeper{
 		jobRunner:         runner,
-		queues:            map[string][]*entry{},
+		queues:            map[string][]*jobState{},
 		runningJobsByHost: map[string]int{},
 		slowHosts:         map[string]bool{},
-		entries:           map[string]*entry{},
+		entries:           map[string]*jobState{},
 		changed:           make(chan struct{}, 1),
 	}
 }
@@ -145,17 +145,17 @@ func (s *Sweeper) startDueJobs(ctx context.Context, now time.Time) time.Duration
 		s.enqueueIfAllowed(e, limits, now)
 	}
 
-	s.startQueues(ctx, limits)
+	s.startQueuedJobs(ctx, limits)
 	return s.nextRuns.untilNext(now)
 }
 
 // enqueueIfAllowed adds a due entry to its host's queue, and opens a sweep if none is open.
-func (s *Sweeper) enqueueIfAllowed(e *entry, limits Limits, now time.Time) {
+func (s *Sweeper) enqueueIfAllowed(e *jobState, limits Limits, now time.Time) {
 	if !e.isDue(now) {
 		s.enqueue(e) // the job only updates the status, without a request to Oracle
 		return
 	}
-	if !limits.AutoStartJobs && (s.current == nil || !s.current.hasOutstandingJob(e.name)) {
+	if !limits.StartJobsWhenDue && (s.current == nil || !s.current.hasOutstandingJob(e.name)) {
 		return // BeginOrJoin or Reschedule puts the entry back into nextRuns
 	}
 
@@ -168,7 +168,7 @@ func (s *Sweeper) enqueueIfAllowed(e *entry, limits Limits, now time.Time) {
 	s.enqueue(e)
 }
 
-func (s *Sweeper) enqueue(e *entry) {
+func (s *Sweeper) enqueue(e *jobState) {
 	host := e.times.Host
 	if len(s.queues[host]) == 0 {
 		s.queuedHosts = append(s.queuedHosts, host)
@@ -177,8 +177,8 @@ func (s *Sweeper) enqueue(e *entry) {
 	s.queues[host] = append(s.queues[host], e)
 }
 
-// startQueues starts one job for each host in turn until the limits are reached.
-func (s *Sweeper) startQueues(ctx context.Context, limits Limits) {
+// startQueuedJobs starts one job for each host in turn until the limits are reached.
+func (s *Sweeper) startQueuedJobs(ctx context.Context, limits Limits) {
 	now := clock.Monotonic()
 	for skipped := 0; len(s.queuedHosts) > 0 && s.permits.canStartJob(limits.MaxJobs, now) && skipped < len(s.queuedHosts); {
 		host := s.queuedHosts[0]
@@ -215,7 +215,7 @@ func (s *Sweeper) jobLimitForHost(host string, limits Limits) int {
 	return limits.MaxJobsPerHost
 }
 
-func (s *Sweeper) launch(ctx context.Context, e *entry, host string) {
+func (s *Sweeper) launch(ctx context.Context, e *jobState, host string) {
 	e.inHostQueue = false
 	e.running = true
 	s.runningJobsByHost[host]++
@@ -231,7 +231,7 @@ func (s *Sweeper) launch(ctx context.Context, e *entry, host string) {
 	}()
 }
 
-func (s *Sweeper) finishJob(e *entry, result Result) {
+func (s *Sweeper) finishJob(e *jobState, result Result) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 

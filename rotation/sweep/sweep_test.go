@@ -174,7 +174,7 @@ func TestRequestedSweep(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		off := limits
-		off.AutoStartJobs = false
+		off.StartJobsWhenDue = false
 		w := newWork(off)
 		w.latency["pod"] = time.Second
 
@@ -239,7 +239,7 @@ func TestBacklogReportsLag(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		off := limits
-		off.AutoStartJobs = false
+		off.StartJobsWhenDue = false
 		w := newWork(off)
 		w.add("gl", "pod", time.Now())
 		w.add("ap", "pod", time.Now().Add(time.Hour))

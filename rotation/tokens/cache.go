@@ -29,7 +29,7 @@ const (
 type userTokens struct {
 	mu                  sync.Mutex
 	byUser              map[tokenCacheKey]*cachedToken
-	pacers              map[string]*pacer     // by the domain's URL
+	pacersByDomain      map[string]*pacer     // by the domain's URL
 	otherUsersTriedAt   map[string]*time.Time // by signer ID: when a refused request was last repeated for other users
 	results             map[signerUser]*lastRequestResult
 	lastStoredSequences map[string]*int64  // by signer ID: the highest requestSequence among the requests whose results were stored
@@ -40,7 +40,7 @@ type userTokens struct {
 // tokenCacheKey is the cache key of a token. It includes the signer's revision, so that editing a signer invalidates its tokens.
 type tokenCacheKey struct {
 	signerOrSecretID string // the signer's ID, or the revision of a client secret
-	revision         int64
+	signerRevision   int64
 	accountID        string
 }
 
@@ -57,20 +57,20 @@ type signerUser struct{ signerID, username string }
 type lastRequestResult struct{ issued, refused time.Time }
 
 type cachedToken struct {
-	token              oracle.UserToken
-	received           time.Time
-	failed             time.Time
-	err                error // the error of the last failed request
-	refusedSinceIssued bool  // the domain has refused a token request since it issued the cached token
+	token                 oracle.UserToken
+	receivedAt            time.Time
+	failedAt              time.Time
+	err                   error // the error of the last failed request
+	domainRefusedNewToken bool  // the domain has refused a token request since it issued the cached token
 
-	delayedUntil time.Time // when the rate limit lets the running request proceed
-	delayErr     error     // returned to callers that cannot wait until delayedUntil
+	rateLimitedUntil time.Time // when the rate limit lets the running request proceed
+	delayErr         error     // returned to callers that cannot wait until rateLimitedUntil
 	// answerDeadline is when readers stop waiting for the domain to answer the running request, whose attempts together get answerWait. It
 	// is zero unless an attempt is waiting for its answer.
 	answerDeadline time.Time
 }
 
-func (k cachedToken) isPastAnswerDeadline() bool {
+func (k cachedToken) isDomainAnswerOverdue() bool {
 	return !k.answerDeadline.IsZero() && !clock.Monotonic().Before(k.answerDeadline)
 }
 
@@ -80,8 +80,8 @@ func (k cachedToken) valid() bool { return k.token.Left(clock.Monotonic()) > 0 }
 // lifetime left. Within requestInterval of the last request, any unexpired token will do.
 func (k cachedToken) serves(atLeast time.Duration) bool {
 	left := k.token.Left(clock.Monotonic())
-	enough := left >= atLeast && left > k.token.Expires.Sub(k.received)/refreshDivisor
-	justRequested := time.Since(k.failed) < requestInterval || time.Since(k.received) < requestInterval
+	enough := left >= atLeast && left > k.token.Expires.Sub(k.receivedAt)/refreshDivisor
+	justRequested := time.Since(k.failedAt) < requestInterval || time.Since(k.receivedAt) < requestInterval
 	return left > 0 && (enough || justRequested)
 }
 
@@ -113,7 +113,7 @@ func (t *userTokens) peek(cached *cachedToken) cachedToken {
 // peekWithoutStaleToken returns a copy of the cache entry. If need.recent is set, the copy omits a token older than requestInterval.
 func (t *userTokens) peekWithoutStaleToken(cached *cachedToken, need tokenNeed) cachedToken {
 	known := t.peek(cached)
-	if need.recent && time.Since(known.received) >= requestInterval {
+	if need.requiresFreshToken && time.Since(known.receivedAt) >= requestInterval {
 		known.token = oracle.UserToken{}
 	}
 	return known
@@ -130,14 +130,14 @@ func (t *userTokens) noteResult(cached *cachedToken, token oracle.UserToken, err
 	t.set(cached, func(k *cachedToken) {
 		if err == nil {
 			k.token = token
-			k.received = clock.Monotonic()
-			k.failed = time.Time{}
+			k.receivedAt = clock.Monotonic()
+			k.failedAt = time.Time{}
 			k.err = nil
-			k.refusedSinceIssued = false
+			k.domainRefusedNewToken = false
 		} else if IsNoToken(err) {
-			k.failed = clock.Monotonic()
+			k.failedAt = clock.Monotonic()
 			k.err = err
-			k.refusedSinceIssued = k.refusedSinceIssued || isTokenRefusal(err)
+			k.domainRefusedNewToken = k.domainRefusedNewToken || isTokenRefusal(err)
 		}
 	})
 }
@@ -148,7 +148,7 @@ func (t *userTokens) dropFailures(signerID string) {
 	defer t.mu.Unlock()
 	for key, cached := range t.byUser {
 		if key.signerOrSecretID == signerID {
-			cached.failed = time.Time{}
+			cached.failedAt = time.Time{}
 			cached.err = nil
 		}
 	}
@@ -158,7 +158,7 @@ func (t *userTokens) dropFailures(signerID string) {
 func (t *userTokens) pacerOf(domainURL string) *pacer {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return getOrCreate(&t.pacers, strings.TrimSuffix(strings.ToLower(domainURL), ":443"))
+	return getOrCreate(&t.pacersByDomain, strings.TrimSuffix(strings.ToLower(domainURL), ":443"))
 }
 
 // claimOtherUsersTrial reports whether the caller should repeat a refused token request for other users, to learn whether the key is at fault.

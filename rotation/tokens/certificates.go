@@ -19,8 +19,8 @@ type CertificateKeeper interface {
 	RemoveCertificate(ctx context.Context, directory oracle.Directory, certificate oracle.Certificate) (oracle.Answer, bool)
 }
 
-// importKey uploads the certificate of the signer's next key to the identity domain. A failed import is retried after an hour.
-func (m *Manager) importKey(ctx context.Context, name string, now time.Time) error {
+// importNextCertificate uploads the certificate of the signer's next key to the identity domain. A failed import is retried after an hour.
+func (m *Manager) importNextCertificate(ctx context.Context, name string, now time.Time) error {
 	signer, err := m.store.Signer(ctx, name)
 	if err != nil {
 		return err
@@ -31,7 +31,7 @@ func (m *Manager) importKey(ctx context.Context, name string, now time.Time) err
 		return nil
 	}
 
-	answer := m.withDirectoryToken(ctx, signer, key, m.oracle.ImportCertificate)
+	answer := m.sendCertificateRequest(ctx, signer, key, m.oracle.ImportCertificate)
 	imported := answer.Outcome == oracle.OK
 	failure := ""
 	if !imported {
@@ -49,7 +49,7 @@ func (m *Manager) importKey(ctx context.Context, name string, now time.Time) err
 	_, err = m.changeSigner(saveCtx, name, func(s store.SignerEntry) (store.SignerEntry, error) {
 		for i, k := range s.Keys {
 			if k.Alias == key.Alias {
-				k.Imported = k.Imported || imported
+				k.CertificateImported = k.CertificateImported || imported
 				k.ImportTried = now
 				k.DirectoryError = failure
 				k.TrialFailedAt = time.Time{} // the import may have made the domain trust the key, so allow its next test at once
@@ -91,13 +91,13 @@ func (m *Manager) removeCertificates(ctx context.Context, signer store.SignerEnt
 }
 
 func (m *Manager) removeCertificate(ctx context.Context, signer store.SignerEntry, key store.SigningKey) oracle.Answer {
-	return m.withDirectoryToken(ctx, signer, key, m.oracle.RemoveCertificate)
+	return m.sendCertificateRequest(ctx, signer, key, m.oracle.RemoveCertificate)
 }
 
-// awaitInFlightLogin waits until a directory's last login can no longer reach Oracle, and returns false if ctx ends first. After a
+// awaitDirectoryLoginEnd waits until a directory's last login can no longer reach Oracle, and returns false if ctx ends first. After a
 // failover, the previous node's login may still be in flight. Until it ends, the lockout guard denies further logins, and a renewal step
 // whose login is denied is not retried for an hour.
-func (m *Manager) awaitInFlightLogin(ctx context.Context, name string) bool {
+func (m *Manager) awaitDirectoryLoginEnd(ctx context.Context, name string) bool {
 	directory, found := m.cache.Directory(name)
 	if !found {
 		return true
@@ -117,9 +117,9 @@ func (m *Manager) awaitInFlightLogin(ctx context.Context, name string) bool {
 	return true
 }
 
-// withDirectoryToken sends a request about the key's certificate through the signer's directory. If send reports that the
-// directory has no cached token, withDirectoryToken logs in and calls send again.
-func (m *Manager) withDirectoryToken(ctx context.Context, signer store.SignerEntry, key store.SigningKey,
+// sendCertificateRequest sends a request about the key's certificate through the signer's directory. If send reports that the
+// directory has no cached token, sendCertificateRequest logs in and calls send again.
+func (m *Manager) sendCertificateRequest(ctx context.Context, signer store.SignerEntry, key store.SigningKey,
 	send func(context.Context, oracle.Directory, oracle.Certificate) (answer oracle.Answer, hasToken bool),
 ) oracle.Answer {
 	directory, target, _, err := m.store.LoadDirectory(ctx, signer.Signer.Directory)
@@ -130,7 +130,7 @@ func (m *Manager) withDirectoryToken(ctx context.Context, signer store.SignerEnt
 		return oracle.Answer{Outcome: oracle.UnexpectedContent, Delivery: oracle.NotSent, Detail: usererror.Cause(err)}
 	}
 
-	certificate := oracle.Certificate{ClientID: signer.Signer.ClientID, Alias: key.Alias, DER: key.Certificate}
+	certificate := oracle.Certificate{ClientID: signer.Signer.ClientID, Alias: key.Alias, DER: key.CertificateBase64}
 	if answer, hasToken := send(ctx, target, certificate); hasToken {
 		return answer
 	}

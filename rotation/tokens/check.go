@@ -24,10 +24,10 @@ func (m *Manager) TokenForCheck(ctx context.Context, name string, entry store.In
 		return oracle.UserToken{}, err
 	}
 
-	need := tokenNeed{desiredLifeLeft: longerThanAnyToken, recent: entry.Client != nil}
+	need := tokenNeed{desiredLifeLeft: longerThanAnyToken, requiresFreshToken: entry.Client != nil}
 	cached := m.tokens.entryFor(from.cacheKey)
 	known := m.tokens.peekWithoutStaleToken(cached, need)
-	hasFallback := known.valid() && !known.refusedSinceIssued
+	hasFallback := known.valid() && !known.domainRefusedNewToken
 	pacer := m.tokens.pacerOf(from.domainURL)
 	if hasFallback && (known.serves(longerThanAnyToken) || pacer.requestsInLastMinute(clock.Monotonic()) >= busyRequestsPerMinute) {
 		return known.token, nil
@@ -41,7 +41,7 @@ func (m *Manager) TokenForCheck(ctx context.Context, name string, entry store.In
 	}
 
 	token, err := m.userToken(ctx, name, entry, need)
-	if latest := m.tokens.peek(cached); err == nil && latest.refusedSinceIssued {
+	if latest := m.tokens.peek(cached); err == nil && latest.domainRefusedNewToken {
 		return oracle.UserToken{}, cmp.Or(latest.err, errDomainTimeout())
 	}
 	return token, err

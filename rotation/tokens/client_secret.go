@@ -18,7 +18,7 @@ func (m *Manager) requestClientToken(ctx context.Context, name string, entry sto
 		if err != nil {
 			return err
 		}
-		if stored.ClientRevision() != entry.Client.Revision {
+		if stored.ClientSecretRevision() != entry.Client.Revision {
 			return errSecretChanged
 		}
 		entry = stored
@@ -29,7 +29,7 @@ func (m *Manager) requestClientToken(ctx context.Context, name string, entry sto
 	login := oracle.Login{Username: entry.Username, Password: entry.Client.Secret.Value}
 
 	client := pacedClient{pacer: m.tokens.pacerOf(domain.ServerURL), maxAttempts: tokenAttempts}
-	m.tokens.trackRequestProgress(&client, cached)
+	m.tokens.recordRequestWaits(&client, cached)
 	token, err := client.token(ctx, func() (oracle.UserToken, oracle.TokenRefusal, oracle.Answer) {
 		return m.oracle.ClientToken(ctx, domain, login, entry.Client.Scope)
 	})

@@ -14,28 +14,28 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// maxTrialUsers limits the number of users for whom a keyTrial requests tokens. The next keyTrial starts with the untried users.
+// maxTrialUsers limits the number of users for whom a multiKeyTokenTrial requests tokens. The next multiKeyTokenTrial starts with the untried users.
 const maxTrialUsers = 10
 
-// A keyTrial tries a signer's keys until the identity domain issues a token. After a refusal it can try other users, to learn whether the
+// A multiKeyTokenTrial tries a signer's keys until the identity domain issues a token. After a refusal it can try other users, to learn whether the
 // user or the key is at fault.
-type keyTrial struct {
+type multiKeyTokenTrial struct {
 	signer  store.SignerEntry
 	cache   *userTokens
 	client  pacedClient
 	request func(context.Context, store.SignerEntry, store.SigningKey, string) tokenRequest
 
-	keysToTry           []store.SigningKey           // the keys that are still worth trying, in order
-	results             map[string]account.KeyResult // the last answer for each key, by alias
-	triedUsers          []string                     // the users tried so far
-	ledgers             map[string]lockout.Ledger    // by user name; only for the users to try that have an integration
+	keysToTry           []store.SigningKey                       // the keys that are still worth trying, in order
+	results             map[string]account.KeyTokenRequestResult // the last answer for each key, by alias
+	triedUsers          []string                                 // the users tried so far
+	ledgers             map[string]lockout.Ledger                // by user name; only for the users to try that have an integration
 	issued              bool
 	lastRequestSequence int64 // the requestSequence of this trial's last request
 }
 
 // tryUser requests a user's token with each key in turn until one works. If the domain refuses all keys, it returns the first
 // refusal.
-func (t *keyTrial) tryUser(ctx context.Context, username string) (oracle.UserToken, error) {
+func (t *multiKeyTokenTrial) tryUser(ctx context.Context, username string) (oracle.UserToken, error) {
 	t.triedUsers = append(t.triedUsers, username)
 	user := signerUser{t.signer.Signer.ID, username}
 
@@ -46,7 +46,7 @@ func (t *keyTrial) tryUser(ctx context.Context, username string) (oracle.UserTok
 		token, err := t.client.token(ctx, t.request(ctx, t.signer, key, username))
 		if err == nil {
 			t.issued = true
-			t.results[key.Alias] = account.KeyResult{User: username, Answer: oracle.Answer{Outcome: oracle.OK}}
+			t.results[key.Alias] = account.KeyTokenRequestResult{Username: username, Answer: oracle.Answer{Outcome: oracle.OK}}
 			t.cache.setResult(user, lastRequestResult{issued: clock.Now()})
 			return token, nil
 		}
@@ -55,7 +55,7 @@ func (t *keyTrial) tryUser(ctx context.Context, username string) (oracle.UserTok
 		if !errors.As(err, &failure) { // the error says nothing about the key or the domain
 			return token, err
 		}
-		t.results[key.Alias] = account.KeyResult{User: username, Refusal: failure.Refusal, Answer: failure.Answer}
+		t.results[key.Alias] = account.KeyTokenRequestResult{Username: username, Refusal: failure.Refusal, Answer: failure.Answer}
 
 		switch {
 		case failure.Refusal == oracle.NotRefused: // no refusal but an outage, which would affect the remaining keys too
@@ -76,7 +76,7 @@ func (t *keyTrial) tryUser(ctx context.Context, username string) (oracle.UserTok
 
 // tryUsers tries each user in turn until the domain issues a token or no key is left to try. It stops at any error other than a refusal,
 // such as an outage. It then drops the refusals that a user may have caused, so that they do not count against a key.
-func (t *keyTrial) tryUsers(ctx context.Context, usernames []string) error {
+func (t *multiKeyTokenTrial) tryUsers(ctx context.Context, usernames []string) error {
 	for _, username := range usernames {
 		if t.issued || len(t.keysToTry) == 0 || len(t.triedUsers) == maxTrialUsers {
 			break
@@ -94,7 +94,7 @@ func (t *keyTrial) tryUsers(ctx context.Context, usernames []string) error {
 }
 
 // dropUserRefusals removes from t.results the refusals that may have been caused by the user instead of the key.
-func (t *keyTrial) dropUserRefusals() {
+func (t *multiKeyTokenTrial) dropUserRefusals() {
 	for alias, result := range t.results {
 		if result.Refusal.MayConcernUser() {
 			delete(t.results, alias)
@@ -104,7 +104,7 @@ func (t *keyTrial) dropUserRefusals() {
 
 // tokenFor requests a token for a user. After a refusal it may try other users, to learn whether the user or the key is at fault.
 // Refusals that may be specific to the user are removed from t.results, so that they do not count against a key.
-func (t *keyTrial) tokenFor(ctx context.Context, mount *store.Cache, entry store.IntegrationEntry) (oracle.UserToken, error) {
+func (t *multiKeyTokenTrial) tokenFor(ctx context.Context, mount *store.Cache, entry store.IntegrationEntry) (oracle.UserToken, error) {
 	token, err := t.tryUser(ctx, entry.Username)
 	if !isTokenRefusal(err) || len(t.keysToTry) == 0 || !t.cache.claimOtherUsersTrial(t.signer.Signer.ID) {
 		t.dropUserRefusals()
@@ -123,14 +123,14 @@ func (t *keyTrial) tokenFor(ctx context.Context, mount *store.Cache, entry store
 // attributeRefusalsToLockout marks the refusals that a locked user explains, so that they do not count against a key that has worked
 // before. It marks them if a directory shows every tried user as locked or inactive. If guess is set and only one user was tried, it also
 // marks an invalid_grant, unless a directory shows that the user is not locked.
-func (t *keyTrial) attributeRefusalsToLockout(guess bool) {
+func (t *multiKeyTokenTrial) attributeRefusalsToLockout(guess bool) {
 	if t.signer.Signer.Health.LastSuccess.IsZero() {
 		return
 	}
 
 	allLocked := !slices.ContainsFunc(t.triedUsers, func(user string) bool { return !t.ledgers[user].ShowsLockedOrInactive() })
 	for alias, result := range t.results {
-		shown, _ := t.ledgers[result.User].FreshStatus()
+		shown, _ := t.ledgers[result.Username].FreshStatus()
 		mayBeLocked := len(t.triedUsers) == 1 && result.Refusal == oracle.AssertionRefused && shown.Locked != oracle.No
 		result.RefusalCausedByUser = result.Refusal.MayConcernUser() && (allLocked || (guess && mayBeLocked))
 		t.results[alias] = result
@@ -144,7 +144,7 @@ func isTokenRefusal(err error) bool {
 
 // usersToTry returns the users with which the signer's keys can be tested. Users who recently got a token come first, and users
 // who were recently refused come last. Wildcard patterns in AllowedUsernames are skipped.
-func (t *keyTrial) usersToTry(mount *store.Cache, signerName string) []string {
+func (t *multiKeyTokenTrial) usersToTry(mount *store.Cache, signerName string) []string {
 	var users []string
 	last := map[string]lastRequestResult{}
 	add := func(username string, stored *account.Record) {
@@ -185,11 +185,11 @@ func (t *keyTrial) usersToTry(mount *store.Cache, signerName string) []string {
 
 // lastResult returns how the last token request for a user ended. If this process has made none, the result comes from the
 // stored record of the user's token checks, which may be nil.
-func (t *keyTrial) lastResult(username string, stored *account.Record) lastRequestResult {
+func (t *multiKeyTokenTrial) lastResult(username string, stored *account.Record) lastRequestResult {
 	result, found := t.cache.lastResult(signerUser{t.signer.Signer.ID, username})
 	switch {
 	case found || stored == nil:
-	case stored.Cause == account.ReasonTokenDenied:
+	case stored.FailureReason == account.ReasonTokenDenied:
 		result.refused = stored.LastCheck
 	default:
 		result.issued = stored.LastSuccess
@@ -219,26 +219,26 @@ func (m *Manager) tokenRequest(ctx context.Context, s store.SignerEntry, key sto
 	return func() (oracle.UserToken, oracle.TokenRefusal, oracle.Answer) { return m.oracle.UserToken(ctx, request) }
 }
 
-// EstablishTrust requests a token for the integration's user, to confirm that the identity domain trusts a new signer's key. A signer that
+// VerifySignerTrusted requests a token for the integration's user, to confirm that the identity domain trusts a new signer's key. A signer that
 // allows only wildcard user names needs this, because it knows no real user until an integration supplies a name.
-func (m *Manager) EstablishTrust(ctx context.Context, entry store.IntegrationEntry) error {
+func (m *Manager) VerifySignerTrusted(ctx context.Context, entry store.IntegrationEntry) error {
 	signer, _ := m.cache.Signer(entry.Signer)
 	// A user that the signer may not serve is no error here, because TokenForCheck reports that later.
-	permitted := signer.Signer.Permits(entry.Username, entry.ServerURL) == nil
+	permitted := signer.Signer.CheckUserAllowed(entry.Username, entry.ServerURL) == nil
 	if _, trusted := signer.Key(account.KeyCurrent); trusted || !permitted {
 		return nil
 	}
-	_, err := m.trySignerAs(ctx, entry.Signer, entry.Username, false)
+	_, err := m.testAndPromoteKeyAs(ctx, entry.Signer, entry.Username, false)
 	return err
 }
 
 // newKeyTrial returns a trial of the keys in the given phases.
-func (m *Manager) newKeyTrial(signer store.SignerEntry, phases ...account.KeyPhase) *keyTrial {
-	t := &keyTrial{
+func (m *Manager) newKeyTrial(signer store.SignerEntry, phases ...account.KeyPhase) *multiKeyTokenTrial {
+	t := &multiKeyTokenTrial{
 		signer:              signer,
 		cache:               &m.tokens,
 		request:             m.tokenRequest,
-		results:             map[string]account.KeyResult{},
+		results:             map[string]account.KeyTokenRequestResult{},
 		ledgers:             map[string]lockout.Ledger{},
 		lastRequestSequence: m.tokens.requestSequence.Add(1),
 		client:              pacedClient{pacer: m.tokens.pacerOf(signer.Signer.URL), maxAttempts: tokenAttempts},

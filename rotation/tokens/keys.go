@@ -87,7 +87,7 @@ func newSigningKey(alias string, ttl time.Duration, now time.Time) (store.Signin
 			SHA256:   hex.EncodeToString(sum[:]),
 			NotAfter: notAfter,
 		},
-		Certificate: base64.StdEncoding.EncodeToString(der),
-		Private:     secret.NewStored(base64.StdEncoding.EncodeToString(pkcs8)),
+		CertificateBase64: base64.StdEncoding.EncodeToString(der),
+		Private:           secret.NewStored(base64.StdEncoding.EncodeToString(pkcs8)),
 	}, nil
 }

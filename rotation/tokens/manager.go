@@ -16,8 +16,8 @@ type Domain interface {
 	CertificateKeeper
 }
 
-// Node gives a Manager the logger of its Vault node, and tells it whether that node may write to storage.
-type Node interface {
+// VaultNode gives a Manager the logger of its Vault node, and tells it whether that node may write to storage.
+type VaultNode interface {
 	Logger() hclog.Logger
 	WriteSafeReplicationState() bool
 }
@@ -29,7 +29,7 @@ type DirectoryAuthenticator interface {
 
 // Manager maintains the signers of a mount and gets tokens with them.
 type Manager struct {
-	vault       Node
+	vault       VaultNode
 	store       *store.Store
 	cache       *store.Cache
 	jobs        *jobs.Group
@@ -39,7 +39,7 @@ type Manager struct {
 }
 
 // NewManager returns a Manager with an empty token cache.
-func NewManager(vault Node, entries *store.Store, group *jobs.Group, domain Domain, directories DirectoryAuthenticator) *Manager {
+func NewManager(vault VaultNode, entries *store.Store, group *jobs.Group, domain Domain, directories DirectoryAuthenticator) *Manager {
 	return &Manager{
 		vault:       vault,
 		store:       entries,

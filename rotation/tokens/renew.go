@@ -34,7 +34,7 @@ func (m *Manager) AdvanceKeyRenewal(ctx context.Context, name string) error {
 		}
 
 		usesDirectory := step == account.ImportKey || step == account.DestroyKey
-		if usesDirectory && !m.awaitInFlightLogin(ctx, signer.Signer.Directory) {
+		if usesDirectory && !m.awaitDirectoryLoginEnd(ctx, signer.Signer.Directory) {
 			return nil
 		}
 
@@ -54,12 +54,12 @@ func (m *Manager) runStep(ctx context.Context, name string, step account.SignerS
 	case account.MakeKey:
 		return m.makeNextKey(ctx, name, now)
 	case account.TryKey:
-		_, err := m.trySignerAs(ctx, name, "", true)
+		_, err := m.testAndPromoteKeyAs(ctx, name, "", true)
 		return err
 	case account.DestroyKey:
 		return m.destroyKeys(ctx, name, now)
 	case account.ImportKey:
-		return m.importKey(ctx, name, now)
+		return m.importNextCertificate(ctx, name, now)
 	case account.SignerIdle:
 	}
 
@@ -190,20 +190,20 @@ func (m *Manager) removeDestroyedKeyCerts(
 // interrupted reports whether a step was canceled, for example by a Vault failover. Such a step is retried without a delay.
 func interrupted(ctx context.Context) bool { return errors.Is(ctx.Err(), context.Canceled) }
 
-// SignerTrial is the result of TrySigner, which requests a token to learn whether the identity domain trusts a signer's keys.
+// SignerTrial is the result of TestAndPromoteKey, which requests a token to learn whether the identity domain trusts a signer's keys.
 type SignerTrial struct {
 	Warnings []string // why each failed key got no token, or why no request was sent
 }
 
-// TrySigner requests a token with the signer's pending key (KeyNext), and promotes that key to KeyCurrent on success. If the pending
-// key is missing or refused, TrySigner tests the key that is already in use.
-func (m *Manager) TrySigner(ctx context.Context, name string) (SignerTrial, error) {
-	return m.trySignerAs(ctx, name, "", false)
+// TestAndPromoteKey requests a token with the signer's pending key (KeyNext), and promotes that key to KeyCurrent on success. If the pending
+// key is missing or refused, TestAndPromoteKey tests the key that is already in use.
+func (m *Manager) TestAndPromoteKey(ctx context.Context, name string) (SignerTrial, error) {
+	return m.testAndPromoteKeyAs(ctx, name, "", false)
 }
 
-// trySignerAs tests a signer's next and current key by requesting a token, and promotes the next key if it works. If user is not empty,
+// testAndPromoteKeyAs tests a signer's next and current key by requesting a token, and promotes the next key if it works. If user is not empty,
 // that user is tried first. Set scheduled for a test that the engine starts by itself.
-func (m *Manager) trySignerAs(ctx context.Context, name, user string, scheduled bool) (SignerTrial, error) {
+func (m *Manager) testAndPromoteKeyAs(ctx context.Context, name, user string, scheduled bool) (SignerTrial, error) {
 	signer, err := m.store.Signer(ctx, name)
 	if err != nil || !signer.Signer.Configured() {
 		return SignerTrial{}, err

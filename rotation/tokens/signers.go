@@ -35,7 +35,7 @@ func (m *Manager) WriteSigner(ctx context.Context, p patch.Signer) (warnings []s
 		if next.Signer.ID == "" {
 			next.Signer.ID = rand.Text()
 		}
-		if err := checkSigner(m.cache, next); err != nil && !store.OnlyDisables(&old, &next) {
+		if err := validateSignerEntry(m.cache, next); err != nil && !store.OnlyDisables(&old, &next) {
 			return nil, err
 		}
 		if err := store.CheckCrossPodOverwrite(m.cache, store.SignerRef(p.Name), old, next); err != nil {
@@ -58,8 +58,8 @@ func (m *Manager) WriteSigner(ctx context.Context, p patch.Signer) (warnings []s
 	})
 }
 
-// checkSigner returns an error if a signer's host is not allowed, or if its directory is missing or manages another identity domain.
-func checkSigner(c *store.Cache, s store.SignerEntry) error {
+// validateSignerEntry returns an error if a signer's host is not allowed, or if its directory is missing or manages another identity domain.
+func validateSignerEntry(c *store.Cache, s store.SignerEntry) error {
 	if err := store.CheckEntry(c, s); err != nil || s.Signer.Directory == "" {
 		return err
 	}
@@ -124,9 +124,9 @@ func (m *Manager) TryBindSignerPod(ctx context.Context, name string) {
 	}
 }
 
-// MovePod sets a signer's FirstPodURL to the pod's new URL, once none of the signer's integrations uses the old URL. A failure is only
+// UpdateSignerPodURL sets a signer's FirstPodURL to the pod's new URL, once none of the signer's integrations uses the old URL. A failure is only
 // logged, because the signer may serve the new URL anyway: a move requires its allowed_server_hosts to list the exact new host.
-func (m *Manager) MovePod(ctx context.Context, name string, move store.MoveApproval) {
+func (m *Manager) UpdateSignerPodURL(ctx context.Context, name string, move store.MoveApproval) {
 	notMoved := func(e store.IntegrationEntry) bool { return e.Signer == name && e.ServerURL == move.From }
 	if signer, _ := m.cache.Signer(name); signer.Signer.FirstPodURL != move.From || len(m.cache.NamesWith(notMoved)) > 0 {
 		return

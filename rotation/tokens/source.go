@@ -13,8 +13,8 @@ type tokenSource struct {
 	cacheKey  tokenCacheKey
 	domainURL string
 
-	signerUnconfigured bool // the signer lacks its client ID or scope
-	signerUntrusted    bool // the signer has no key that the domain is known to trust, so no token is requested
+	signerLacksClientOrScope bool // the signer lacks its client ID or scope
+	signerUntrusted          bool // the signer has no key that the domain is known to trust, so no token is requested
 }
 
 // permittedTokenSource returns the source of an integration's tokens. It returns an error if the integration has neither a client secret
@@ -39,10 +39,10 @@ func (m *Manager) permittedTokenSource(ctx context.Context, name string, entry s
 	// A key becomes current by passing a test. If the test only lacked a user to request a token for, the untested key may be used.
 	_, trusted := signer.Key(account.KeyCurrent)
 	return tokenSource{
-		cacheKey:           cacheKeyOf(signer, entry),
-		domainURL:          signer.Signer.URL,
-		signerUnconfigured: !signer.Signer.Configured(),
-		signerUntrusted:    !trusted && !signer.Signer.Health.TrialNeedsUser,
+		cacheKey:                 cacheKeyOf(signer, entry),
+		domainURL:                signer.Signer.URL,
+		signerLacksClientOrScope: !signer.Signer.Configured(),
+		signerUntrusted:          !trusted && !signer.Signer.Health.TrialNeedsUser,
 	}, nil
 }
 

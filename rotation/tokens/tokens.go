@@ -55,7 +55,7 @@ func (e NoTokenError) Error() string {
 // A tokenNeed says which cached token a caller accepts, and how long it waits for a new one.
 type tokenNeed struct {
 	desiredLifeLeft       time.Duration
-	recent                bool // the caller accepts no token older than requestInterval, even if no new one is issued
+	requiresFreshToken    bool // the caller accepts no token older than requestInterval, even if no new one is issued
 	stopsAtAnswerDeadline bool // the caller gives up after waiting answerWait for the domain's answer
 }
 
@@ -105,7 +105,7 @@ func errUntrusted(signer string) error {
 // client ID or scope. It sends no request.
 func (m *Manager) CheckConfigured(ctx context.Context, name string, entry store.IntegrationEntry) error {
 	from, err := m.permittedTokenSource(ctx, name, entry)
-	if err == nil && from.signerUnconfigured {
+	if err == nil && from.signerLacksClientOrScope {
 		return errUntrusted(entry.Signer)
 	}
 	return err
@@ -120,7 +120,7 @@ func (t *userTokens) await(ctx context.Context, cached *cachedToken, request <-c
 	// for longer than that.
 	limit := jobs.LoginTimeout + jobs.SaveTimeout
 	if old := t.peekWithoutStaleToken(cached, need); old.token.Left(clock.Monotonic()) > refreshWait {
-		if time.Until(old.delayedUntil) > refreshWait {
+		if time.Until(old.rateLimitedUntil) > refreshWait {
 			return old.token, nil
 		}
 		limit = refreshWait
@@ -131,14 +131,14 @@ func (t *userTokens) await(ctx context.Context, cached *cachedToken, request <-c
 
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	err := waitForRequest(ctx, request, func() bool { return need.stopsAtAnswerDeadline && t.peek(cached).isPastAnswerDeadline() })
+	err := waitForRequest(ctx, request, func() bool { return need.stopsAtAnswerDeadline && t.peek(cached).isDomainAnswerOverdue() })
 
 	switch latest := t.peekWithoutStaleToken(cached, need); {
 	case latest.valid(): // the new token, or the old one if the request failed or is still running
 		return latest.token, nil
 	case err != nil:
 		return oracle.UserToken{}, err
-	case time.Since(latest.delayedUntil) < minResponseTime: // the time ran out because of the rate limit, not a slow domain
+	case time.Since(latest.rateLimitedUntil) < minResponseTime: // the time ran out because of the rate limit, not a slow domain
 		return oracle.UserToken{}, latest.delayErr
 	}
 	return oracle.UserToken{}, errDomainTimeout()
@@ -192,7 +192,7 @@ func (m *Manager) joinRequest(
 
 // requestToken requests a token and caches the result. If a request failed within requestInterval, it returns that error instead.
 func (m *Manager) requestToken(ctx context.Context, name string, entry store.IntegrationEntry, cached *cachedToken) error {
-	if known := m.tokens.peek(cached); time.Since(known.failed) < requestInterval {
+	if known := m.tokens.peek(cached); time.Since(known.failedAt) < requestInterval {
 		return known.err
 	}
 
@@ -209,7 +209,7 @@ func (m *Manager) requestToken(ctx context.Context, name string, entry store.Int
 	}
 
 	trial := m.newKeyTrial(signer, account.KeyCurrent, account.KeyNext)
-	m.tokens.trackRequestProgress(&trial.client, cached)
+	m.tokens.recordRequestWaits(&trial.client, cached)
 	token, err := trial.tokenFor(ctx, m.cache, entry)
 	// If the signer was failing and now works, the cached failures of its users are outdated. If it was healthy, each of those failures is
 	// specific to its user and stays cached.
@@ -239,11 +239,11 @@ func (m *Manager) ForgetToken(entry store.IntegrationEntry, refused oracle.UserT
 	})
 }
 
-// trackRequestProgress makes client note in cached what its request is waiting for, so that readers can decide whether to wait too.
-func (t *userTokens) trackRequestProgress(client *pacedClient, cached *cachedToken) {
+// recordRequestWaits makes client note in cached what its request is waiting for, so that readers can decide whether to wait too.
+func (t *userTokens) recordRequestWaits(client *pacedClient, cached *cachedToken) {
 	client.onDelay = func(until time.Time, err error) {
 		t.set(cached, func(k *cachedToken) {
-			k.delayedUntil = until
+			k.rateLimitedUntil = until
 			k.delayErr = err
 		})
 	}
@@ -262,7 +262,7 @@ func (t *userTokens) trackRequestProgress(client *pacedClient, cached *cachedTok
 
 // saveTrial stores the outcome of trying a signer's keys, if this node may write to storage. The decide callback returns the updated
 // signer.
-func (m *Manager) saveTrial(ctx context.Context, name string, trial *keyTrial, decide func(account.Signer) (account.Signer, bool)) error {
+func (m *Manager) saveTrial(ctx context.Context, name string, trial *multiKeyTokenTrial, decide func(account.Signer) (account.Signer, bool)) error {
 	tried := trial.signer.Signer
 	if !m.vault.WriteSafeReplicationState() {
 		return nil
@@ -316,7 +316,7 @@ func (m *Manager) CachedToken(entry store.IntegrationEntry) oracle.UserToken {
 func (m *Manager) LastRequest(entry store.IntegrationEntry) (refusal NoTokenError, at time.Time) {
 	known := m.tokens.peek(m.cachedFor(entry))
 	if errors.As(known.err, &refusal) && refusal.Refusal != oracle.NotRefused {
-		return refusal, known.failed
+		return refusal, known.failedAt
 	}
-	return NoTokenError{}, known.received
+	return NoTokenError{}, known.receivedAt
 }

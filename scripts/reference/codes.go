@@ -139,7 +139,7 @@ func reasons(string) (string, error) {
 }
 
 func confidences(root string) (string, error) {
-	return plainTable(root, reasonFile, []account.Confidence{account.Confirmed, account.Inferred, account.NoConfidence},
+	return plainTable(root, reasonFile, []account.StateConfidence{account.Confirmed, account.Inferred, account.NoConfidence},
 		"## Confidence\n\n`confidence` in `status/` shows the source of the state.", "confidence")
 }
 

@@ -90,8 +90,8 @@ func (s *testbed) fillAudit(ctx context.Context, mount string, count int) error 
 			Result:    account.ResultRotated,
 			Actor:     account.ActorEngine,
 			EntryType: "integration",
-			Name:      integrationName(user),
-			Account:   userName(user),
+			EntryName: integrationName(user),
+			Username:  userName(user),
 			ServerURL: s.pods.url(user),
 		})
 

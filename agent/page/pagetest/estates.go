@@ -118,7 +118,7 @@ func Mixed(t testing.TB) Agent {
 	prod := Mount(t, "oracle-financials", manyDirectories(), all...)
 	prod.Sweep.Due, prod.Sweep.LagSeconds = 3, 130
 	test := Mount(t, "team-b/oracle-financials", nil, OK("gl-test"), OK("ap-test"))
-	test.Generated = Now().Add(-17 * time.Minute)
+	test.ReportGeneratedAt = Now().Add(-17 * time.Minute)
 	test = test.WithReadFault("Vault at https://vault.example.com:8200 is sealed: unseal it.")
 	return Agent{Mounts: []estate.Mount{prod, test}, Events: History()}
 }
@@ -293,8 +293,8 @@ func Hostile(t testing.TB, text string) Agent {
 		e := &events[i]
 		e.Reason, e.Kind, e.ToState = account.Reason(text), account.EventKind(text), account.State(text)
 		e.Actor = text
-		e.Result = text
-		e.Account = text
+		e.RotationResult = text
+		e.Username = text
 		e.RolesAdded = []string{text}
 	}
 

@@ -51,7 +51,7 @@ func (c Coding) Decode(r io.Reader) (io.Reader, error) {
 
 // Encode returns the compressed content of r. If reading r fails, the output lacks its end marker, so it cannot pass as complete.
 func (c Coding) Encode(r io.Reader) io.Reader {
-	f := &filter{src: r}
+	f := &transformReader{src: r}
 	var w interface {
 		io.WriteCloser
 		Flush() error
@@ -70,7 +70,7 @@ func (c Coding) Encode(r io.Reader) io.Reader {
 		w, f.err = gzip.NewWriterLevel(&f.out, gzip.StatelessCompression)
 	}
 
-	f.write = func(piece []byte, last bool) error {
+	f.transformPiece = func(piece []byte, last bool) error {
 		_, err := w.Write(piece)
 		if last {
 			return cmp.Or(err, w.Close())
@@ -86,7 +86,7 @@ func (c Coding) Verify(r io.Reader) io.Reader {
 	if c == "" {
 		return r
 	}
-	f := &filter{holdBackBytes: 1, write: func([]byte, bool) error { return nil }}
+	f := &transformReader{holdBackBytes: 1, transformPiece: func([]byte, bool) error { return nil }}
 	raw := io.TeeReader(r, &f.out)
 	decoded, err := c.Decode(raw)
 	f.src = io.MultiReader(decoded, raw)

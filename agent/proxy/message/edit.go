@@ -30,37 +30,37 @@ func Splice(r io.Reader, edits []Edit) io.Reader {
 	var parts []io.Reader
 	at := 0
 	for _, e := range edits {
-		parts = append(parts, io.LimitReader(r, int64(e.From-at)), discard{r, int64(e.To - e.From)}, strings.NewReader(e.Text.Reveal()))
+		parts = append(parts, io.LimitReader(r, int64(e.From-at)), skipReader{r, int64(e.To - e.From)}, strings.NewReader(e.Text.Reveal()))
 		at = e.To
 	}
 	return io.MultiReader(append(parts, r)...)
 }
 
-// discard is a reader that skips n bytes of r and returns no data.
-type discard struct {
+// skipReader is a reader that skips n bytes of r and returns no data.
+type skipReader struct {
 	r io.Reader
 	n int64
 }
 
-func (d discard) Read([]byte) (int, error) {
+func (d skipReader) Read([]byte) (int, error) {
 	_, err := io.CopyN(io.Discard, d.r, d.n)
 	return 0, cmp.Or(err, io.EOF)
 }
 
-// A filter is a reader that transforms src by passing each piece to write.
-type filter struct {
+// A transformReader is a reader that transforms src by passing each piece to write.
+type transformReader struct {
 	src io.Reader
-	// write transforms one piece and appends the result to f.out. Its second argument is true for the final piece.
-	write         func(piece []byte, last bool) error
-	out           bytes.Buffer
-	holdBackBytes int // number of output bytes to hold back until src has ended without an error
-	err           error
+	// transformPiece transforms one piece and appends the result to f.out. Its second argument is true for the final piece.
+	transformPiece func(piece []byte, last bool) error
+	out            bytes.Buffer
+	holdBackBytes  int // number of output bytes to hold back until src has ended without an error
+	err            error
 }
 
-func (f *filter) Read(p []byte) (int, error) {
+func (f *transformReader) Read(p []byte) (int, error) {
 	for f.out.Len() <= f.holdBackBytes && f.err == nil && len(p) > 0 {
 		n, err := f.src.Read(p)
-		f.err = cmp.Or(f.write(p[:n], errors.Is(err, io.EOF)), err)
+		f.err = cmp.Or(f.transformPiece(p[:n], errors.Is(err, io.EOF)), err)
 		if errors.Is(f.err, io.EOF) {
 			f.holdBackBytes = 0
 		}

@@ -18,8 +18,8 @@ func Fault(requestType, reason string, bySender bool) (contentType, body string)
 	const envelope = `<s:Envelope xmlns:s="%s"><s:Body><s:Fault>%s</s:Fault></s:Body></s:Envelope>` + "\n"
 	if strings.Contains(strings.ToLower(requestType), "application/soap+xml") {
 		return "application/soap+xml; charset=utf-8", fmt.Sprintf(envelope, "http://www.w3.org/2003/05/soap-envelope",
-			`<s:Code><s:Value>s:`+code12+`</s:Value></s:Code><s:Reason><s:Text xml:lang="en">`+escape(reason)+`</s:Text></s:Reason>`)
+			`<s:Code><s:Value>s:`+code12+`</s:Value></s:Code><s:Reason><s:Text xml:lang="en">`+escapeXML(reason)+`</s:Text></s:Reason>`)
 	}
 	return "text/xml; charset=utf-8", fmt.Sprintf(envelope, "http://schemas.xmlsoap.org/soap/envelope/",
-		`<faultcode>s:`+code11+`</faultcode><faultstring>`+escape(reason)+`</faultstring>`)
+		`<faultcode>s:`+code11+`</faultcode><faultstring>`+escapeXML(reason)+`</faultstring>`)
 }

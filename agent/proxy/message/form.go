@@ -16,20 +16,20 @@ var loginPage = regexp.MustCompile(`/(j_security_check|auth_cred_submit)($|[^\w.
 	`^/admin/v1/(password|http)authenticator`)
 
 // IsLoginPage reports whether the path only serves to log in, so that any request body must be assumed to contain a login.
-func (s Service) IsLoginPage() bool {
-	if s.isREST() && !s.has("/j_") && !s.under("/oam/") { // spares most requests the regular expression
+func (s NormalizedPath) IsLoginPage() bool {
+	if s.isREST() && !s.contains("/j_") && !s.hasPrefix("/oam/") { // spares most requests the regular expression
 		return false
 	}
 	return loginPage.MatchString(string(s))
 }
 
 // passwordNames returns the lower-case names of the query and form fields in which the service expects the password of a login.
-func (s Service) passwordNames() []string {
+func (s NormalizedPath) passwordNames() []string {
 	names := []string{"j_password", "nqpassword", "_xpass"}
 	switch {
 	case s.IsLoginPage():
 		return append(names, "passwd", "password", "pwd", "client_secret")
-	case s.under("/xmlpserver/services/") && !s.isREST(): // these SOAP services also take an operation's parameters from the query
+	case s.hasPrefix("/xmlpserver/services/") && !s.isREST(): // these SOAP services also take an operation's parameters from the query
 		return append(names, "passwd", "password", "adminpassword")
 	case s.isPublisher(), s.isAnalytics():
 		return append(names, "passwd")
@@ -41,9 +41,9 @@ func (s Service) passwordNames() []string {
 }
 
 // HasLoginParameter reports whether a query string has the password of a login.
-func (s Service) HasLoginParameter(query string) bool {
+func (s NormalizedPath) HasLoginParameter(query string) bool {
 	form := FormScanner{passwordNames: s.passwordNames()}
-	return form.passwordNames != nil && form.HasLogin([]byte(query))
+	return form.passwordNames != nil && form.ScanForLogin([]byte(query))
 }
 
 // IsLoginHeader reports whether a request header carries a login, or a gateway's copy of one.
@@ -69,7 +69,7 @@ type FormScanner struct {
 }
 
 // NewFormScanner returns a FormScanner for a request body, or nil if the service does not read a login from such a body.
-func NewFormScanner(s Service, header http.Header) *FormScanner {
+func NewFormScanner(s NormalizedPath, header http.Header) *FormScanner {
 	contentType := header.Get("Content-Type")
 	f := &FormScanner{passwordNames: s.passwordNames(), MayHoldFiles: !s.isPublisher() && !s.isAnalytics()}
 	switch media := MediaType(contentType); {
@@ -84,9 +84,9 @@ func NewFormScanner(s Service, header http.Header) *FormScanner {
 	return f
 }
 
-// HasLogin reads the next piece of the form, and reports whether the password of a login begins in it. Earlier pieces contain no part of
+// ScanForLogin reads the next piece of the form, and reports whether the password of a login begins in it. Earlier pieces contain no part of
 // that password.
-func (f *FormScanner) HasLogin(piece []byte) bool {
+func (f *FormScanner) ScanForLogin(piece []byte) bool {
 	if f.boundary != nil {
 		return f.multipartHasLogin(piece)
 	}

@@ -6,27 +6,27 @@ import (
 )
 
 // RewriteJSONStream returns a reader that streams r and points its REST links at the proxy. Anything that is not JSON is copied unchanged.
-func (l LinkRewriter) RewriteJSONStream(service Service, r io.Reader) io.Reader {
-	f := &filter{src: r}
-	f.write = l.newTokenizer(service, &f.out).write
+func (l LinkRewriter) RewriteJSONStream(service NormalizedPath, r io.Reader) io.Reader {
+	f := &transformReader{src: r}
+	f.transformPiece = l.newTokenizer(service, &f.out).write
 	return f
 }
 
 // RewriteJSON returns the JSON text with its REST links pointed at the proxy. It copies the text only once, unlike RewriteJSONStream.
-func (l LinkRewriter) RewriteJSON(service Service, text []byte) []byte {
+func (l LinkRewriter) RewriteJSON(service NormalizedPath, text []byte) []byte {
 	out := bytes.NewBuffer(make([]byte, 0, len(text)+len(l.ProxyURL)))
 	_ = l.newTokenizer(service, out).write(text, true) // writing to a buffer cannot fail
 	return out.Bytes()
 }
 
-func (l LinkRewriter) newTokenizer(service Service, out *bytes.Buffer) *jsonTokenizer {
+func (l LinkRewriter) newTokenizer(service NormalizedPath, out *bytes.Buffer) *jsonTokenizer {
 	const usualDepth = 6 // the nesting depth of a link in a row of a REST collection
 	return &jsonTokenizer{
 		links:            l,
 		out:              out,
-		scim:             service.has("/scim/"),
-		isAPIDescription: service.has("/describe") || service.has("openapi"),
-		stack:            make([]container, 0, usualDepth),
+		scim:             service.contains("/scim/"),
+		isAPIDescription: service.contains("/describe") || service.contains("openapi"),
+		stack:            make([]jsonContainer, 0, usualDepth),
 		pending:          make([]byte, 0, l.lookahead()),
 	}
 }
@@ -38,14 +38,14 @@ type jsonTokenizer struct {
 	out                    *bytes.Buffer
 	scim, isAPIDescription bool
 
-	stack       []container
+	stack       []jsonContainer
 	excessDepth int // number of open objects and arrays beyond maxDepth
 	state       jsonState
 	escaped     bool   // the last byte was an escaping backslash
 	pending     []byte // the beginning of the current name or link
 }
 
-type container struct {
+type jsonContainer struct {
 	object, wantsName bool
 	currentMemberName string // name of the current member if it helps to identify a link, and otherwise empty
 }
@@ -59,7 +59,7 @@ const (
 	inText
 )
 
-// write copies the next piece of the stream to t.out. It holds back the beginning of a link until endPending can rewrite it.
+// write copies the next piece of the stream to t.out. It holds back the beginning of a link until flushPendingString can rewrite it.
 func (t *jsonTokenizer) write(p []byte, last bool) error {
 	handled := 0 // p[:handled] has been written or held back
 	for i := 0; i < len(p); i++ {
@@ -89,7 +89,7 @@ func (t *jsonTokenizer) write(p []byte, last bool) error {
 		}
 
 		if closed || len(t.pending) == t.links.lookahead() {
-			t.endPending()
+			t.flushPendingString()
 		}
 		if closed {
 			t.state = betweenStrings
@@ -97,15 +97,15 @@ func (t *jsonTokenizer) write(p []byte, last bool) error {
 	}
 
 	if last {
-		t.endPending()
+		t.flushPendingString()
 	}
 	t.out.Write(p[handled:])
 	return nil
 }
 
-// endPending stops buffering the current string. It rewrites a buffered link, or records a buffered member name for isLink. The rest
+// flushPendingString stops buffering the current string. It rewrites a buffered link, or records a buffered member name for isLink. The rest
 // of the string will be copied unchanged.
-func (t *jsonTokenizer) endPending() {
+func (t *jsonTokenizer) flushPendingString() {
 	switch t.state {
 	case inLink:
 		t.out.WriteString(t.links.replace(string(t.pending)))
@@ -135,7 +135,7 @@ func (t *jsonTokenizer) punctuation(c byte) {
 			t.excessDepth++
 			return
 		}
-		t.stack = append(t.stack, container{object: c == '{', wantsName: c == '{'})
+		t.stack = append(t.stack, jsonContainer{object: c == '{', wantsName: c == '{'})
 	case '}', ']':
 		if tracked {
 			t.stack = t.stack[:depth-1]

@@ -59,18 +59,18 @@ func (l LinkRewriter) RewriteHeader(header http.Header) {
 	}
 }
 
-// A Format says how links are found in a response body.
-type Format int
+// A LinkFormat says how links are found in a response body.
+type LinkFormat int
 
 // The formats of a response body.
 const (
-	Opaque Format = iota // a file or business data, which is never changed
-	JSON                 // a REST resource or description
-	XML                  // a WSDL, a schema or an Atom feed
+	Opaque LinkFormat = iota // a file or business data, which is never changed
+	JSON                     // a REST resource or description
+	XML                      // a WSDL, a schema or an Atom feed
 )
 
-// FormatOf returns the format of the response body. The query is the request's raw query string.
-func (s Service) FormatOf(query string, response *http.Response) Format {
+// LinkFormatOf returns the format of the response body. The query is the request's raw query string.
+func (s NormalizedPath) LinkFormatOf(query string, response *http.Response) LinkFormat {
 	media := MediaType(response.Header.Get("Content-Type"))
 	switch {
 	case s.transfersFiles(), response.StatusCode == http.StatusPartialContent:
@@ -120,13 +120,13 @@ func (l LinkRewriter) XMLEdits(raw []byte, contentType string) []Edit {
 	for i := range edits {
 		offsets = append(offsets, &edits[i].From, &edits[i].To)
 	}
-	d.rawOffsets(offsets)
+	d.convertToRawOffsets(offsets)
 	return edits
 }
 
 // linkOffsets returns the offsets in d.text at which URLs begin in an element. The element's start tag must be the last token read, and
 // from is the offset of that tag.
-func (d *document) linkOffsets(start xml.StartElement, from int) (offsets []int) {
+func (d *xmlDocument) linkOffsets(start xml.StartElement, from int) (offsets []int) {
 	tag := d.text[from:d.offset()]
 	for _, match := range attribute.FindAllSubmatchIndex(tag, -1) {
 		name := string(tag[match[2]:match[3]])

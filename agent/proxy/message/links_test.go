@@ -16,7 +16,7 @@ import (
 var links = message.LinkRewriter{PodHost: "pod.example", ProxyURL: "http://proxy"}
 
 func editJSON(path string, r io.Reader) string {
-	out, _ := io.ReadAll(links.RewriteJSONStream(message.ServiceOf(path), r))
+	out, _ := io.ReadAll(links.RewriteJSONStream(message.NormalizePath(path), r))
 	return string(out)
 }
 
@@ -49,7 +49,7 @@ func FuzzJSONLinks(f *testing.F) {
 		if slow := editJSON("/", iotest.OneByteReader(strings.NewReader(in))); slow != out || !strings.Contains(out, "proxy") && out != in {
 			t.Fatalf("got %q, and %q byte by byte", out, slow)
 		}
-		if whole := links.RewriteJSON(message.ServiceOf("/"), []byte(in)); string(whole) != out {
+		if whole := links.RewriteJSON(message.NormalizePath("/"), []byte(in)); string(whole) != out {
 			t.Fatalf("got %q, and %q in one piece", out, whole)
 		}
 

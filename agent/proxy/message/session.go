@@ -20,15 +20,15 @@ const (
 )
 
 // PodComponent returns the part of the pod whose sessions are valid for the path, or "" if there is none.
-func (s Service) PodComponent() PodComponent {
+func (s NormalizedPath) PodComponent() PodComponent {
 	switch {
-	case s.isREST(), s.ends("wssservice"):
+	case s.isREST(), s.hasSuffix("wssservice"):
 		return ""
 	case s.isPublisher():
 		return Publisher
 	case s.isAnalytics():
 		return Analytics
-	case s.under("/cs/"), s.under("/idcws/"), s.under("/idcnativews/"):
+	case s.hasPrefix("/cs/"), s.hasPrefix("/idcws/"), s.hasPrefix("/idcnativews/"):
 		return ContentServer
 	}
 
@@ -57,7 +57,7 @@ func OpenedSession(contentType string, answer []byte) (secret.Value, bool) {
 		start, _ := token.(xml.StartElement)
 		names := []string{"sessionid", "bipsessiontoken", "loginreturn", "impersonatereturn"}
 		if err = nextErr; err == nil && slices.Contains(names, strings.ToLower(start.Name.Local)) {
-			e := &element{from: from}
+			e := &xmlElement{startOffset: from}
 			if err = d.children(e, nil); err == nil {
 				id = strings.TrimSpace(d.value(e))
 			}
@@ -68,7 +68,7 @@ func OpenedSession(contentType string, answer []byte) (secret.Value, bool) {
 }
 
 // rootDocument returns the XML of a SOAP answer, which may be the root part of an MTOM message.
-func rootDocument(contentType string, answer []byte) (*document, error) {
+func rootDocument(contentType string, answer []byte) (*xmlDocument, error) {
 	if !strings.HasPrefix(MediaType(contentType), "multipart/") {
 		return newDocument(answer, parameter(contentType, "charset"))
 	}
@@ -79,13 +79,13 @@ func rootDocument(contentType string, answer []byte) (*document, error) {
 	return newDocument(answer[root.offset:][:root.size], root.charset)
 }
 
-func isSessionID(e *element) bool {
+func isSessionID(e *xmlElement) bool {
 	return strings.EqualFold(e.Name.Local, "sessionID") || strings.EqualFold(e.Name.Local, "bipSessionToken")
 }
 
 // addSession records the text of e as a session ID. The element must have been read to its end. Empty text is ignored, because programs
 // that send the ID in a cookie leave the element empty.
-func (in *inspection) addSession(e *element) {
+func (in *soapInspector) addSession(e *xmlElement) {
 	if id := strings.TrimSpace(in.doc.value(e)); id != "" {
 		in.Sessions = append(in.Sessions, secret.New(id))
 	}

@@ -41,7 +41,7 @@ type SOAP struct {
 	// OpensSession and EndsSession report whether the operation returns the ID of a new session, or logs off.
 	OpensSession, EndsSession bool
 
-	root    part
+	root    mimePart
 	charset encoding.Encoding
 	slots   []replacementSlot
 }
@@ -65,16 +65,16 @@ const (
 // Inspect finds the logins in head, the decompressed beginning of a request body. If whole is true, head is the entire body. Inspect
 // returns nil if the body is not SOAP, and an error if the body may be SOAP but cannot be parsed. The results do not refer to head,
 // whose memory the caller may unmap.
-func Inspect(service Service, header http.Header, head []byte, whole bool) (*SOAP, error) {
-	in := inspection{service: service}
-	err := in.read(header.Get("Content-Type"), head, whole)
+func Inspect(service NormalizedPath, header http.Header, head []byte, whole bool) (*SOAP, error) {
+	in := soapInspector{normalizedPath: service}
+	err := in.findAndInspectEnvelope(header.Get("Content-Type"), head, whole)
 	cutOff := errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, io.EOF)
 	switch {
-	case err == nil, cutOff && !whole && !in.root.isComplete && in.inBody && !in.needsWholeBody:
+	case err == nil, cutOff && !whole && !in.root.isComplete && in.inBodyElement && !in.needsWholeBody:
 		return in.result(), nil
 	case len(head) == 0 && whole:
 		return nil, nil
-	case !in.inEnvelope && !mayHideLogin(service, header, head, err):
+	case !in.inEnvelopeElement && !mayHideLogin(service, header, head, err):
 		return nil, nil
 	case cutOff && !whole && !in.root.isComplete:
 		return nil, ErrNeedMoreData
@@ -86,7 +86,7 @@ func Inspect(service Service, header http.Header, head []byte, whole bool) (*SOA
 }
 
 // mayHideLogin reports whether a body that failed to parse as SOAP could still contain a login that Oracle would use.
-func mayHideLogin(service Service, header http.Header, head []byte, err error) bool {
+func mayHideLogin(service NormalizedPath, header http.Header, head []byte, err error) bool {
 	if service.DeclaresSOAP(header) && !errors.Is(err, errNotSOAP) {
 		return true
 	}
@@ -101,7 +101,7 @@ func (s *SOAP) Edits(login Login) []Edit {
 	values := map[loginField]string{usernameField: login.Username, passwordField: login.Password.Reveal()}
 	var edits []Edit
 	for _, slot := range s.slots {
-		text := encode(s.charset, slot.prefix+escape(values[slot.field])+slot.suffix)
+		text := encode(s.charset, slot.prefix+escapeXML(values[slot.field])+slot.suffix)
 		edits = append(edits, Edit{s.root.offset + slot.from, s.root.offset + slot.to, text})
 	}
 
@@ -112,29 +112,29 @@ func (s *SOAP) Edits(login Login) []Edit {
 	return edits
 }
 
-type inspection struct {
+type soapInspector struct {
 	SOAP
-	doc                *document
-	service            Service
-	inEnvelope, inBody bool
-	needsWholeBody     bool // the whole SOAP body must be read, because a login may be at its end
+	doc                              *xmlDocument
+	normalizedPath                   NormalizedPath
+	inEnvelopeElement, inBodyElement bool
+	needsWholeBody                   bool // the whole SOAP body must be read, because a login may be at its end
 }
 
-func (in *inspection) result() *SOAP {
+func (in *soapInspector) result() *SOAP {
 	slices.SortFunc(in.slots, func(a, b replacementSlot) int { return a.from - b.from })
 	var offsets []*int
 	for i := range in.slots {
 		offsets = append(offsets, &in.slots[i].from, &in.slots[i].to)
 	}
-	in.doc.rawOffsets(offsets)
+	in.doc.convertToRawOffsets(offsets)
 	in.charset = in.doc.charset
 	soap := in.SOAP // copy the result, so that the document can be garbage collected
 	return &soap
 }
 
-// read finds the envelope in the beginning of a body, and inspects it.
-func (in *inspection) read(contentType string, head []byte, whole bool) (err error) {
-	in.root = part{size: len(head), isComplete: whole, charset: parameter(contentType, "charset")}
+// findAndInspectEnvelope finds the envelope in the beginning of a body, and inspects it.
+func (in *soapInspector) findAndInspectEnvelope(contentType string, head []byte, whole bool) (err error) {
+	in.root = mimePart{size: len(head), isComplete: whole, charset: parameter(contentType, "charset")}
 	if strings.HasPrefix(MediaType(contentType), "multipart/") {
 		if in.root, err = rootPart(head, contentType); err != nil {
 			return err
@@ -153,12 +153,12 @@ func (in *inspection) read(contentType string, head []byte, whole bool) (err err
 		in.root.size, _ = strconv.Atoi(string(head[in.root.contentLengthOffsets[0]:in.root.contentLengthOffsets[1]]))
 	}
 
-	in.needsWholeBody = in.service.hasBodyLogins()
+	in.needsWholeBody = in.normalizedPath.hasBodyLogins()
 	return in.readDocument()
 }
 
 // readDocument inspects the elements at the top of the document, each of which must be an envelope.
-func (in *inspection) readDocument() (err error) {
+func (in *soapInspector) readDocument() (err error) {
 	hasDoctype := false
 	for err == nil {
 		var token xml.Token
@@ -171,38 +171,38 @@ func (in *inspection) readDocument() (err error) {
 			if !strings.EqualFold(token.Name.Local, "Envelope") {
 				return errNotSOAP
 			}
-			in.inEnvelope = true
+			in.inEnvelopeElement = true
 			if hasDoctype {
 				return errors.New("it has a DOCTYPE, which SOAP forbids")
 			}
-			err = in.doc.children(&element{}, in.inspectEnvelopeChild)
+			err = in.doc.children(&xmlElement{}, in.inspectEnvelopeChild)
 		}
 	}
 
-	if errors.Is(err, io.EOF) && in.inEnvelope {
+	if errors.Is(err, io.EOF) && in.inEnvelopeElement {
 		return nil
 	}
 	return err
 }
 
 // inspectEnvelopeChild searches one child of the SOAP envelope for logins. It treats any child other than Body as a header.
-func (in *inspection) inspectEnvelopeChild(e *element) error {
+func (in *soapInspector) inspectEnvelopeChild(e *xmlElement) error {
 	if !strings.EqualFold(e.Name.Local, "Body") {
-		in.inBody = false
+		in.inBodyElement = false
 		return in.inspectHeader(e)
 	}
-	in.inBody = true
+	in.inBodyElement = true
 	return in.doc.children(e, in.inspectOperation)
 }
 
 // inspectHeader marks the logins inside the SOAP header element e for removal. If a Security element holds only logins, inspectHeader marks
 // the whole element, because Oracle refuses an empty Security element.
-func (in *inspection) inspectHeader(e *element) error {
+func (in *soapInspector) inspectHeader(e *xmlElement) error {
 	isSecurity := e.Name.Local == "Security"
 	otherChildren := 0
 	firstSlot := len(in.slots)
 
-	err := in.doc.children(e, func(child *element) error {
+	err := in.doc.children(e, func(child *xmlElement) error {
 		switch name := child.Name.Local; {
 		case name == "UsernameToken", isSecurity && name == "Assertion":
 			return in.inspectSecurityToken(child)
@@ -220,15 +220,15 @@ func (in *inspection) inspectHeader(e *element) error {
 
 	// If a Security element holds only logins, remove the whole element instead of each login.
 	if err == nil && isSecurity && otherChildren == 0 && len(in.slots) > firstSlot {
-		in.slots = append(in.slots[:firstSlot], replacementSlot{from: e.from, to: e.to})
+		in.slots = append(in.slots[:firstSlot], replacementSlot{from: e.startOffset, to: e.endOffset})
 	}
 
 	return err
 }
 
-func (in *inspection) inspectSecurityToken(e *element) error {
-	fields := map[string]*element{}
-	err := in.doc.children(e, func(child *element) error {
+func (in *soapInspector) inspectSecurityToken(e *xmlElement) error {
+	fields := map[string]*xmlElement{}
+	err := in.doc.children(e, func(child *xmlElement) error {
 		if child.Name.Local != "Username" && child.Name.Local != "Password" {
 			return nil
 		}
@@ -237,30 +237,30 @@ func (in *inspection) inspectSecurityToken(e *element) error {
 	})
 	if err == nil {
 		in.addLogin(fields["Username"], fields["Password"])
-		in.slots = append(in.slots, replacementSlot{from: e.from, to: e.to})
+		in.slots = append(in.slots, replacementSlot{from: e.startOffset, to: e.endOffset})
 	}
 
 	return err
 }
 
-func (in *inspection) addLogin(username, password *element) {
+func (in *soapInspector) addLogin(username, password *xmlElement) {
 	in.Logins = append(in.Logins, Login{strings.TrimSpace(in.doc.value(username)), secret.New(in.doc.value(password))})
 }
 
 // requirePlainText reads a user name or password element to its end. It returns an error if the element has children, refers to another
 // element (href, ref), or has an id by which other elements could refer to it.
-func (in *inspection) requirePlainText(e *element) error {
+func (in *soapInspector) requirePlainText(e *xmlElement) error {
 	err := errors.New("its login is a reference instead of text")
 	if slices.ContainsFunc(e.Attr, func(a xml.Attr) bool { return slices.Contains([]string{"href", "ref", "id"}, a.Name.Local) }) {
 		return err
 	}
-	return in.doc.children(e, func(*element) error { return err })
+	return in.doc.children(e, func(*xmlElement) error { return err })
 }
 
 // loginParameters returns the lower-case names of the parameters that carry the login in a BI Publisher or Analytics operation. It omits
 // other passwords, such as a new user's or an FTP server's, because those are business data. An operation needs a password if it is itself
 // a login, such as logon or validateLogin.
-func loginParameters(service Service, operation xml.Name) (parameters map[string]loginField, needsPassword bool) {
+func loginParameters(service NormalizedPath, operation xml.Name) (parameters map[string]loginField, needsPassword bool) {
 	name := strings.ToLower(operation.Local)
 	session := strings.HasPrefix(name, "logon") || strings.HasPrefix(name, "impersonate") || strings.HasSuffix(name, "login")
 	switch {
@@ -282,32 +282,32 @@ func loginParameters(service Service, operation xml.Name) (parameters map[string
 }
 
 // inspectOperation finds the user name and password among the parameters of the SOAP operation e, and marks them for replacement.
-func (in *inspection) inspectOperation(e *element) error {
-	parameters, needsPassword := loginParameters(in.service, e.Name)
+func (in *soapInspector) inspectOperation(e *xmlElement) error {
+	parameters, needsPassword := loginParameters(in.normalizedPath, e.Name)
 	operation := strings.ToLower(e.Name.Local)
 	in.EndsSession = in.EndsSession || operation == "logoff" || strings.HasSuffix(operation, "logout")
 
 	// An operation of Analytics that has no login may carry a session ID, which readParameters records.
-	if parameters == nil && !in.service.isAnalytics() {
+	if parameters == nil && !in.normalizedPath.isAnalytics() {
 		return nil
 	}
 
 	// A service whose name ends in WSSService takes its login from the SOAP header, so the operation's parameters need not have one.
-	loginInHeader := in.service.ends("wssservice")
+	loginInHeader := in.normalizedPath.hasSuffix("wssservice")
 	in.needsWholeBody = in.needsWholeBody || !loginInHeader
 	found, fallbackUser, err := in.readParameters(e, parameters)
 	if err != nil {
 		return err
 	}
 
-	expectsLogin := needsPassword && parameters != nil && in.service.hasBodyLogins()
+	expectsLogin := needsPassword && parameters != nil && in.normalizedPath.hasBodyLogins()
 	switch {
 	case len(found) == 0 && expectsLogin: // some services take parameters by position, so a password could have any name
 		return errors.New("its login operation has no parameter named password")
 	case len(found) == 0, len(found[passwordField]) == 0 && loginInHeader:
 		return nil
 	// Only BI Publisher and Analytics get the integration's password in the body. Another service might store or return it.
-	case !in.service.isPublisher() && !in.service.isAnalytics():
+	case !in.normalizedPath.isPublisher() && !in.normalizedPath.isAnalytics():
 		return errors.New("it has a login for BI Publisher or Analytics, but is addressed to another service")
 	case len(found[passwordField]) != 1 || len(found[usernameField]) > 1:
 		return errors.New("its operation does not have exactly one login")
@@ -338,9 +338,9 @@ func (in *inspection) inspectOperation(e *element) error {
 
 // readParameters returns the children of the operation e that carry a login, by field, and records those that carry a session. It also
 // returns the child named username, if any, because a few operations have that instead of userID.
-func (in *inspection) readParameters(e *element, parameters map[string]loginField) (found map[loginField][]*element, fallbackUser *element, err error) {
-	found = map[loginField][]*element{}
-	err = in.doc.children(e, func(child *element) error {
+func (in *soapInspector) readParameters(e *xmlElement, parameters map[string]loginField) (found map[loginField][]*xmlElement, fallbackUser *xmlElement, err error) {
+	found = map[loginField][]*xmlElement{}
+	err = in.doc.children(e, func(child *xmlElement) error {
 		name := strings.ToLower(child.Name.Local)
 		if name == "username" {
 			fallbackUser = child
@@ -367,15 +367,15 @@ func (in *inspection) readParameters(e *element, parameters map[string]loginFiel
 
 // markForReplacement marks the content of e to be replaced by the user name or password, as f selects. It expands <a/> to <a></a> and drops
 // xsi:nil.
-func (in *inspection) markForReplacement(e *element, f loginField) {
-	tag := string(in.doc.text[e.from:e.contentOffset])
-	s := replacementSlot{from: e.from, to: e.to, field: f}
-	if e.contentOffset == e.to {
+func (in *soapInspector) markForReplacement(e *xmlElement, f loginField) {
+	tag := string(in.doc.text[e.startOffset:e.contentOffset])
+	s := replacementSlot{from: e.startOffset, to: e.endOffset, field: f}
+	if e.contentOffset == e.endOffset {
 		name := tag[1:strings.IndexAny(tag, " \t\r\n/")]
 		tag = strings.TrimSuffix(tag, "/>") + ">"
 		s.suffix = "</" + name + ">"
 	} else {
-		s.to = bytes.LastIndexByte(in.doc.text[:e.to], '<')
+		s.to = bytes.LastIndexByte(in.doc.text[:e.endOffset], '<')
 	}
 
 	s.prefix = attribute.ReplaceAllStringFunc(tag, func(text string) string {

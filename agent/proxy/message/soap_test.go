@@ -74,7 +74,7 @@ var soapCases = []struct{ path, media, in, want string }{
 
 // edit replaces the logins in body, after inspecting its first n bytes.
 func edit(path, media, body string, n int) (string, error) {
-	soap, err := message.Inspect(message.ServiceOf(path), http.Header{"Content-Type": {media}}, []byte(body[:n]), n == len(body))
+	soap, err := message.Inspect(message.NormalizePath(path), http.Header{"Content-Type": {media}}, []byte(body[:n]), n == len(body))
 	if soap == nil {
 		return body, err
 	}
@@ -118,7 +118,7 @@ func TestBufferMayEndAnywhere(t *testing.T) {
 
 func TestLoginsAreNotPrinted(t *testing.T) {
 	t.Parallel()
-	soap, _ := message.Inspect(message.ServiceOf(publisher), nil, []byte(call("run", "<password>canary</password>")), true)
+	soap, _ := message.Inspect(message.NormalizePath(publisher), nil, []byte(call("run", "<password>canary</password>")), true)
 	if text := fmt.Sprintf("%+v %#[1]v %+v %#[2]v", *soap, soap.Edits(soap.Logins[0])); strings.Contains(text, "canary") {
 		t.Error(text)
 	}

@@ -23,8 +23,8 @@ import (
 // maxDepth is the deepest nesting of XML or JSON that is read.
 const maxDepth = 1000
 
-// A document is XML in any character set, with a tokenizer over its UTF-8 form.
-type document struct {
+// A xmlDocument is XML in any character set, with a tokenizer over its UTF-8 form.
+type xmlDocument struct {
 	raw              []byte
 	charset          encoding.Encoding // nil for UTF-8
 	text             []byte
@@ -73,9 +73,9 @@ func charsetOf(raw []byte, label string) (encoding.Encoding, error) {
 	return nil, errors.New("its character set is unknown")
 }
 
-func newDocument(raw []byte, label string) (*document, error) {
+func newDocument(raw []byte, label string) (*xmlDocument, error) {
 	charset, err := charsetOf(raw, label)
-	d := &document{raw: raw, text: raw, charset: charset}
+	d := &xmlDocument{raw: raw, text: raw, charset: charset}
 	if charset != nil {
 		d.text, err = charset.NewDecoder().Bytes(raw)
 	}
@@ -86,11 +86,11 @@ func newDocument(raw []byte, label string) (*document, error) {
 }
 
 // offset returns the position in d.text just after the last token.
-func (d *document) offset() int { return len(d.text) - d.unread.Len() }
+func (d *xmlDocument) offset() int { return len(d.text) - d.unread.Len() }
 
 // next returns the next markup token and its position in d.text. It skips character data, so that the decoder does not copy a whole
 // embedded file. It returns io.ErrUnexpectedEOF if the document is cut off. Errors never quote the document.
-func (d *document) next() (xml.Token, int, error) {
+func (d *xmlDocument) next() (xml.Token, int, error) {
 	// After a tag such as <a/>, the decoder still has to return the end element, so nothing is skipped.
 	if !d.inSelfClosingTag {
 		text, _, _ := bytes.Cut(d.text[d.offset():], []byte("<"))
@@ -121,14 +121,14 @@ func (d *document) next() (xml.Token, int, error) {
 	return token, from, err
 }
 
-// An element is an XML element with the offsets in document.text of its start tag, content and end. The end is 0 until it is read.
-type element struct {
+// A xmlElement is an XML element with the offsets in document.text of its start tag, content and end. The end is 0 until it is read.
+type xmlElement struct {
 	xml.StartElement
-	from, contentOffset, to int
+	startOffset, contentOffset, endOffset int
 }
 
 // children calls visit for each child of e, and skips whatever visit leaves unread. The last token read must be e's start tag.
-func (d *document) children(e *element, visit func(*element) error) error {
+func (d *xmlDocument) children(e *xmlElement, visit func(*xmlElement) error) error {
 	for depth := d.depth; d.depth >= depth; {
 		token, from, err := d.next()
 		if err != nil {
@@ -140,8 +140,8 @@ func (d *document) children(e *element, visit func(*element) error) error {
 			continue
 		}
 
-		child := &element{StartElement: start, from: from, contentOffset: d.offset()}
-		if err = visit(child); err == nil && child.to == 0 {
+		child := &xmlElement{StartElement: start, startOffset: from, contentOffset: d.offset()}
+		if err = visit(child); err == nil && child.endOffset == 0 {
 			err = d.children(child, nil)
 		}
 
@@ -150,21 +150,21 @@ func (d *document) children(e *element, visit func(*element) error) error {
 		}
 	}
 
-	e.to = d.offset()
+	e.endOffset = d.offset()
 	return nil
 }
 
 // value returns the character data of an element that has been read. It returns "" if e is nil or the data is invalid.
-func (d *document) value(e *element) string {
+func (d *xmlDocument) value(e *xmlElement) string {
 	var value string
-	if e == nil || xml.Unmarshal(d.text[e.from:e.to], &value) != nil {
+	if e == nil || xml.Unmarshal(d.text[e.startOffset:e.endOffset], &value) != nil {
 		return ""
 	}
 	return value
 }
 
-// rawOffsets converts positions in d.text to positions in d.raw, in place. The positions must be in ascending order.
-func (d *document) rawOffsets(offsets []*int) {
+// convertToRawOffsets converts positions in d.text to positions in d.raw, in place. The positions must be in ascending order.
+func (d *xmlDocument) convertToRawOffsets(offsets []*int) {
 	if d.charset == nil {
 		return
 	}
@@ -192,8 +192,8 @@ func encode(charset encoding.Encoding, text string) secret.Value {
 	return secret.New(text)
 }
 
-// escape returns text as XML character data in ASCII.
-func escape(text string) string {
+// escapeXML returns text as XML character data in ASCII.
+func escapeXML(text string) string {
 	var b strings.Builder
 	for _, r := range text {
 		switch {

@@ -32,11 +32,11 @@ func TestSmokeScheduledCheckFindsChangedPassword(t *testing.T) {
 // times, so soonestSchedule tries every pair of minutes.
 func soonestSchedule(name string, now time.Time) string {
 	soonest := account.Policy{CheckSchedule: "* * * * *"}
-	due := soonest.NextSlot(name, now)
+	due := soonest.NextCheckSlot(name, now)
 	for first := range 60 {
 		for second := range first {
 			policy := account.Policy{CheckSchedule: fmt.Sprintf("%d,%d * * * *", first, second)}
-			if at := policy.NextSlot(name, now); at.Before(due) {
+			if at := policy.NextCheckSlot(name, now); at.Before(due) {
 				soonest, due = policy, at
 			}
 		}

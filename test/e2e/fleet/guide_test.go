@@ -233,8 +233,8 @@ func TestGuide(t *testing.T) {
 
 	for _, row := range evidence.Inventory {
 		u := c.users[row.Name]
-		if row.Reason != export.WithinPolicy {
-			t.Fatalf("%s: Reason = %q, want %q", row.Name, row.Reason, export.WithinPolicy)
+		if row.ComplianceReason != export.WithinPolicy {
+			t.Fatalf("%s: Reason = %q, want %q", row.Name, row.ComplianceReason, export.WithinPolicy)
 		}
 		if row.Access != "token" {
 			t.Fatalf("%s: Access = %q, want token", row.Name, row.Access)
@@ -248,8 +248,8 @@ func TestGuide(t *testing.T) {
 		if once := row.Rotations == 1; once != u.due {
 			t.Fatalf("%s: rotated once = %t (%d rotations), want %t", row.Name, once, row.Rotations, u.due)
 		}
-		if row.OldestDays < 9 {
-			t.Fatalf("%s: OldestDays = %d, want at least 9", row.Name, row.OldestDays)
+		if row.OldestPasswordDays < 9 {
+			t.Fatalf("%s: OldestDays = %d, want at least 9", row.Name, row.OldestPasswordDays)
 		}
 
 		if e2etest.Refusals(u.pod, u.Name) > 0 || !u.opens(t, c.Read("token/"+row.Name).Want(http.StatusOK).Text("token")) || u.opens(t, "") {

@@ -19,15 +19,15 @@ func useDirectory(m *mounttest.Mount, directory fields) {
 }
 
 // wantGap checks the summary and the verdicts of a period. An empty reason means that the record must be complete.
-func wantGap(m *mounttest.Mount, from, to time.Time, reason account.GapReason) {
+func wantGap(m *mounttest.Mount, from, to time.Time, reason account.AuditGapReason) {
 	m.T.Helper()
 	result, complete := exportOf(m, from, to), reason == ""
 	if s := result.Summary[0]; s.Complete != complete || !complete && s.Gaps[0].Reason != reason {
 		m.T.Errorf("from %s to %s: complete is %t with the gaps %q, want %q", from, to, s.Complete, s.Gaps, reason)
 	}
 	for _, u := range result.Inventory {
-		if (u.Reason != export.RecordIncomplete) != complete {
-			m.T.Errorf("from %s to %s: the reason for %s is %s", from, to, u.Username, u.Reason)
+		if (u.ComplianceReason != export.RecordIncomplete) != complete {
+			m.T.Errorf("from %s to %s: the reason for %s is %s", from, to, u.Username, u.ComplianceReason)
 		}
 	}
 }

@@ -21,7 +21,7 @@ func TestRestoreLeavesGapButRestartDoesNot(t *testing.T) {
 	fusion := func(m *mounttest.Mount) { useDirectory(m, m.FusionFields(nil)) }
 	for name, c := range map[string]struct {
 		setUp, lost, first func(m *mounttest.Mount)
-		want               account.GapReason
+		want               account.AuditGapReason
 	}{
 		"lookup after the start": {domain, rotate("rotate/gl"), func(m *mounttest.Mount) {
 			m.Put("config", fields{"disable_automated_sweep": false})

@@ -51,7 +51,7 @@ func exportOf(m *mounttest.Mount, from, to time.Time) (result exported) {
 	mounttest.Must(m.T, err)
 	report, err := estate.ReadReport("m", text)
 	mounttest.Must(m.T, err)
-	x := export.Export{
+	x := export.Exporter{
 		Engine: mountReader{m}, Mounts: []estate.Mount{estate.Mount{Path: "m"}.WithReport(report)}, Period: export.Period{From: from, To: to},
 		Progress: func(int, int, string) {},
 	}
@@ -74,7 +74,7 @@ func wantVerdicts(m *mounttest.Mount, from, to time.Time, want ...string) {
 	m.T.Helper()
 	var got []string
 	for _, u := range exportOf(m, from, to).Inventory {
-		got = append(got, fmt.Sprint(u.Username, " ", u.Reason, " ", u.OldestDays))
+		got = append(got, fmt.Sprint(u.Username, " ", u.ComplianceReason, " ", u.OldestPasswordDays))
 	}
 	if strings.Join(got, "; ") != strings.Join(want, "; ") {
 		m.T.Errorf("from %s to %s: got %q, want %q", from, to, got, want)
@@ -145,8 +145,8 @@ func TestCorrectedDate(t *testing.T) {
 				m.Advance(10 * day)
 
 				got := exportOf(m, open, open).Inventory[0]
-				if want := strings.Fields(c.want); string(got.Reason) != want[0] || fmt.Sprint(got.OldestDays) != want[1] {
-					t.Errorf("got %s after %d days, want%s", got.Reason, got.OldestDays, c.want)
+				if want := strings.Fields(c.want); string(got.ComplianceReason) != want[0] || fmt.Sprint(got.OldestPasswordDays) != want[1] {
+					t.Errorf("got %s after %d days, want%s", got.ComplianceReason, got.OldestPasswordDays, c.want)
 				}
 			})
 		})
@@ -206,7 +206,7 @@ func TestMovedUserKeepsItsRowAndItsAge(t *testing.T) {
 	m.SkipTime(40 * day)
 	from := time.Now().Add(-99 * day)
 	whole := exportOf(m, from, open)
-	if users := whole.Inventory; len(users) != 1 || users[0].Reason != export.PasswordTooOld || users[0].ServerURL != to {
+	if users := whole.Inventory; len(users) != 1 || users[0].ComplianceReason != export.PasswordTooOld || users[0].ServerURL != to {
 		t.Errorf("got %+v", users)
 	}
 	if u := exportOf(m, from, from.Add(day)).Inventory[0]; u.ServerURL != m.Sim.URL() {

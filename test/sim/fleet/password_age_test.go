@@ -73,7 +73,7 @@ func TestRewritingPasswordDoesNotResetItsAge(t *testing.T) {
 				renew(m)
 				m.Advance(40 * day)
 				users := exportOf(m, time.Now().Add(-day), open).Inventory
-				if len(users) != 1 || users[0].Reason != export.PasswordTooOld || users[0].OldestDays != 100 {
+				if len(users) != 1 || users[0].ComplianceReason != export.PasswordTooOld || users[0].OldestPasswordDays != 100 {
 					t.Errorf("got %+v", users)
 				}
 			})
@@ -145,7 +145,7 @@ func TestUndatedPasswordIsUnknownWhileALimitOrScheduleApplies(t *testing.T) {
 	for name, row := range map[string]struct {
 		policy  fields
 		retired bool
-		want    export.Reason
+		want    export.ComplianceReason
 	}{
 		"only a schedule":   {fields{"password_max_age": 0, "rotation_period": "90d"}, false, export.AgeAssumed},
 		"no limit":          {fields{"password_max_age": 0}, false, export.NoLimit},
@@ -162,7 +162,7 @@ func TestUndatedPasswordIsUnknownWhileALimitOrScheduleApplies(t *testing.T) {
 			}
 
 			m.Advance(2 * day)
-			if users := exportOf(m, time.Now().Add(-day), open).Inventory; users[0].Reason != row.want || users[0].PasswordDateSource != source {
+			if users := exportOf(m, time.Now().Add(-day), open).Inventory; users[0].ComplianceReason != row.want || users[0].PasswordDateSource != source {
 				t.Errorf("%s: got %+v", name, users)
 			}
 		})

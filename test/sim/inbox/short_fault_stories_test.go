@@ -85,7 +85,7 @@ func (s *site) awaitCheck(n int) {
 // showsTrouble reports whether the status of any entry shows a problem.
 func (s *site) showsTrouble() bool {
 	mount := s.snapshot().Mounts[0]
-	return slices.ContainsFunc(mount.Statuses, func(status estate.Status) bool { return !status.OK() || status.FailingURL != "" }) ||
+	return slices.ContainsFunc(mount.Statuses, func(status estate.Status) bool { return !status.OK() || status.FailingDomainURL != "" }) ||
 		slices.ContainsFunc(mount.Directories, func(d estate.Directory) bool { return estate.NeedsAttention(d.Severity()) }) ||
 		slices.ContainsFunc(mount.Signers, func(signer estate.Signer) bool { return estate.NeedsAttention(estate.SignerSeverity(signer.State)) })
 }

@@ -58,7 +58,7 @@ func (s *site) checkDailyUntil(end time.Time) {
 	for _, status := range s.snapshot().Mounts[0].Statuses {
 		slot := *status.NextCheck
 		for slot.Before(end) {
-			slot = account.DefaultPolicy().NextSlot(status.Name, slot)
+			slot = account.DefaultPolicy().NextCheckSlot(status.Name, slot)
 		}
 
 		s.Patch("integrations/"+status.Name, fields{"policy": "daily"})
@@ -105,7 +105,7 @@ func (s *site) poll() {
 func (s *site) readReport() {
 	s.written.Store(false)
 	mount := s.snapshot().Mounts[0]
-	report, err := s.engine.Report(s.T.Context(), mountPath, mount.Revision, "")
+	report, err := s.engine.ReadStatusReport(s.T.Context(), mountPath, mount.Revision, "")
 	s.must(err)
 
 	s.mu.Lock()

@@ -135,7 +135,7 @@ func (w *world) startAgent() {
 
 // readReport returns the mount with the changes since its last report.
 func readReport(ctx context.Context, source *engine.Client, mount estate.Mount) estate.Mount {
-	report, err := source.Report(ctx, mount.Path, mount.Revision, "")
+	report, err := source.ReadStatusReport(ctx, mount.Path, mount.Revision, "")
 	if err != nil {
 		return mount.WithReadFault(err.Error())
 	}

@@ -54,12 +54,12 @@ func (w *world) wantExported(from time.Time) {
 		if c.lastOld.After(from) || time.Since(c.generated) > secretMaxAge {
 			want = export.PasswordTooOld
 		}
-		got := rows[i].Reason
+		got := rows[i].ComplianceReason
 		restoredOld := got == export.PasswordTooOld && c.lastRestoredOld.After(from)
 		if got != want && got != export.RecordIncomplete && !restoredOld {
 			w.fail("guarantee 8: the export since %s judges the secret of %s as %s, want %s", from.Format(time.DateTime), name, got, want)
 		}
-		if got := rows[i].SecretSet; !got.Equal(c.generated) {
+		if got := rows[i].ClientSecretSetAt; !got.Equal(c.generated) {
 			w.fail("guarantee 8: the export dates the secret of %s %s, want %s", name, got, c.generated)
 		}
 	}
@@ -68,7 +68,7 @@ func (w *world) wantExported(from time.Time) {
 // inventory returns the rows of an operator's export from the given time until now.
 func (w *world) inventory(from time.Time) []export.User {
 	source := engine.New(w.vault)
-	x := export.Export{
+	x := export.Exporter{
 		Engine:   source,
 		Mounts:   []estate.Mount{readReport(w.t.Context(), source, estate.Mount{Path: mountPath})},
 		Period:   export.Period{From: from},

@@ -287,7 +287,7 @@ func (r *replica) serveProxy(front *memnet.Server, limit int) (http.RoundTripper
 
 	p, err := proxy.New(proxy.Options{
 		Config: config.Proxy{Mount: "m", Integration: "gl", MaxInFlight: limit}, Vault: r, Transport: transport, Log: hclog.NewNullLogger(),
-		Count: func(result proxy.Result) {
+		OnResult: func(result proxy.Result) {
 			if result == proxy.Refused {
 				r.world.judgeRefused(r)
 			}

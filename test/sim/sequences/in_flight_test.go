@@ -28,11 +28,11 @@ func (w *world) addInFlight(name string, f inFlightLogin) {
 func (w *world) trackPendingLogins() {
 	for name, ledger := range w.ledgers() {
 		for _, charge := range ledger.Charges {
-			if charge.State != lockout.ChargePending || time.Until(charge.Deadline) >= 2*time.Minute {
+			if charge.State != lockout.ChargePending || time.Until(charge.SendDeadline) >= 2*time.Minute {
 				continue
 			}
 
-			f := inFlightLogin{until: charge.Deadline, charge: charge.ID}
+			f := inFlightLogin{until: charge.SendDeadline, charge: charge.ID}
 			if w.suspended != nil {
 				if own, pending := pendingOf(w.suspended.charge(name)); pending && own.ID == charge.ID {
 					f.owner = w.suspended

@@ -181,5 +181,5 @@ func pendingOf(l lockout.Ledger) (lockout.Charge, bool) {
 // deadlinePassed reports whether the deadline of the user's last charged login has passed.
 func (p *process) deadlinePassed(name string) bool {
 	charge, found := pendingOf(p.charge(name))
-	return found && time.Now().After(charge.Deadline)
+	return found && time.Now().After(charge.SendDeadline)
 }

@@ -187,8 +187,8 @@ type observer struct {
 	locker *locker
 }
 
-func (o observer) SearchByToken(ctx context.Context, directory oracle.Directory, users []string) (oracle.UserSearchResult, bool) {
-	search, hasToken := o.Client.SearchByToken(ctx, directory, users)
+func (o observer) SearchByCachedToken(ctx context.Context, directory oracle.Directory, users []string) (oracle.UserSearchResult, bool) {
+	search, hasToken := o.Client.SearchByCachedToken(ctx, directory, users)
 	if search.Answered() {
 		for _, user := range users {
 			o.locker.lookedUp(user)
