@@ -38,8 +38,8 @@ func (a AuditAge) SetTime() time.Time {
 	return earliest(a.FirstStoredAt, earliest(a.UncorrectableSetTime, a.StatedSetTime))
 }
 
-// DateIfStoredAgain returns the date and source to give the password if it is stored again. The date is SetTime, and counts as assumed unless an operator
-// stated it.
+// DateIfStoredAgain returns the date and source to give the password if it is stored again. The date is SetTime, and counts as assumed
+// unless an operator stated it.
 func (a AuditAge) DateIfStoredAgain() PasswordDate {
 	if a.Source == DateFromOperator && a.SetTime().Equal(a.StatedSetTime) {
 		return PasswordDate{SetAt: a.StatedSetTime, Source: DateFromOperator}

@@ -14,7 +14,7 @@ type RecordUpdate struct {
 	Kind        EventKind
 	Actor       string
 	ActorEntity Entity // set by the store
-	// RotationResult and Account are set for a rotation: how it ended, and whose password it rotated.
+	// RotationResult and Username are set for a rotation: how it ended, and whose password it rotated.
 	RotationResult AuditResult
 	Username       string
 	// ForceEvent forces a history event, even if the visible status stays the same.

@@ -27,13 +27,13 @@ type Directory struct {
 	UserOrClientID     string              // the user name or OAuth client ID with which the engine logs in
 	Fingerprint        lockout.Fingerprint // hash of the password or client secret; empty if the secret was not loaded
 	SecretBeingWritten bool                // the secret is being written by the current request and is not stored yet
-	// LookupDirectoryID is set only if an integration also logs in as User. It is the ID of that integration's directory. If a lookup there
-	// shows a problem with User, such as a lock, this directory's logins are blocked too.
+	// LookupDirectoryID is set only if an integration also logs in as UserOrClientID. It is the ID of that integration's directory. If a
+	// lookup there shows a problem with that user, such as a lock, this directory's logins are blocked too.
 	LookupDirectoryID string
-	Phase             RotationPhase // the rotation phase of User's password
+	Phase             RotationPhase // the rotation phase of UserOrClientID's password
 	Rotating          bool          // a rotation has not yet determined which password is valid
 	RotatingSince     time.Time
-	PasswordExpiry    ExpiryTimes // when the password of User expires; set only for a fusion directory
+	PasswordExpiry    ExpiryTimes // when the password of UserOrClientID expires; set only for a fusion directory
 	// PasswordsMayHaveEnded is set if Oracle may have turned off password logins on this pod: the announced end is near or past, or an
 	// integration on the pod found that they have ended.
 	PasswordsMayHaveEnded bool
@@ -58,7 +58,7 @@ var (
 )
 
 // CheckUserAllowed checks that the directory may read and change a user on a pod. A directory can reset any password, so authors of
-// integrations must be limited to the users that its administrator listed. Permits runs on each write and before each request.
+// integrations must be limited to the users that its administrator listed. The check runs on each write and before each request.
 func (d Directory) CheckUserAllowed(username, serverURL string) error {
 	odd := func(r rune) bool { return r < ' ' || r == '"' || r == '\\' || r == 0x7f }
 	if strings.ContainsFunc(username, odd) || strings.TrimSpace(username) != username {

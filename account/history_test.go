@@ -181,7 +181,8 @@ func TestEventsOf(t *testing.T) {
 			}
 
 			if len(tt.before) > 0 && before.Policy.Modified.IsZero() && before.ConfigModified.IsZero() || !before.Integration.PausedUntil.IsZero() {
-				before.Record.ReportedState = account.StateAfter(accounttest.Snapshot(), before, accounttest.Start.Add(time.Hour)) // the state stored at that time
+				// The state stored at that time.
+				before.Record.ReportedState = account.StateAfter(accounttest.Snapshot(), before, accounttest.Start.Add(time.Hour))
 				if before.Record.LastLoginResult == account.LoginRefused {
 					before.Record.ReportedState = account.StateAfter(accounttest.Snapshot(), before, accounttest.Start.Add(account.Day))
 				}

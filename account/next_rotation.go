@@ -24,8 +24,8 @@ type RotationBasis struct {
 	EntryName string
 	// PasswordCurrentSince is when a rotation, write or import made the stored credential current. If it is zero, no rotation is scheduled.
 	PasswordCurrentSince time.Time
-	// MadeCurrentByRotation is true if PasswordCurrentSince is the time of a rotation. The password's age then counts from PasswordCurrentSince, even if
-	// PasswordSetAt is earlier.
+	// MadeCurrentByRotation is true if PasswordCurrentSince is the time of a rotation. The password's age then counts from
+	// PasswordCurrentSince, even if PasswordSetAt is earlier.
 	MadeCurrentByRotation bool
 	// PasswordSetAt is when the stored password was set in Oracle. If it is zero, PasswordCurrentSince is used instead.
 	PasswordSetAt time.Time
@@ -60,7 +60,8 @@ func (p Policy) NextRotation(b RotationBasis, now time.Time) time.Time {
 		}
 	}
 
-	next := earliestNonZero(p.rotationDueByPeriod(b), p.rotationDueByCron(b, clock.Later(now, b.NotBefore)), p.rotationDueByExpiry(b), p.rotationDueByStandbyExpiry(b))
+	next := earliestNonZero(p.rotationDueByPeriod(b), p.rotationDueByCron(b, clock.Later(now, b.NotBefore)),
+		p.rotationDueByExpiry(b), p.rotationDueByStandbyExpiry(b))
 	if next.IsZero() {
 		return next
 	}
@@ -90,8 +91,9 @@ func (p Policy) RotationDue(next, now time.Time) bool {
 	return cronTimePassed && onlyOffsetLeft
 }
 
-// rotationDueByPeriod returns when rotation_period makes a rotation due, or zero if the policy has no period. The period counts from when the password
-// was stored, so a password that was already old then could expire first. Such a password is rotated before its expiry instead.
+// rotationDueByPeriod returns when rotation_period makes a rotation due, or zero if the policy has no period. The period counts from when
+// the password was stored, so a password that was already old then could expire first. Such a password is rotated before its expiry
+// instead.
 func (p Policy) rotationDueByPeriod(b RotationBasis) time.Time {
 	if p.RotationPeriod == 0 {
 		return time.Time{}
@@ -156,8 +158,8 @@ func lastTryBefore(end, now time.Time) time.Time {
 	return last.UTC()
 }
 
-// rotationDueByExpiry returns when rotate_before_expiry makes a rotation due, or zero if it does not apply. Two rules keep a new password from being
-// due again at once: its lifetime counts from its rotation, and a short-lived password is rotated halfway through.
+// rotationDueByExpiry returns when rotate_before_expiry makes a rotation due, or zero if it does not apply. Two rules keep a new password
+// from being due again at once: its lifetime counts from its rotation, and a short-lived password is rotated halfway through.
 func (p Policy) rotationDueByExpiry(b RotationBasis) time.Time {
 	if p.RotateBeforeExpiry == 0 || b.Expiry.IsZero() {
 		return time.Time{}

@@ -35,7 +35,9 @@ func TestDateOfAPassword(t *testing.T) {
 		"a date that was forgotten":    {request{Stored: assumed(0), PreviousSetAt: ago(88), StatedSetAt: ago(3)}, stated(3), account.NoRemark},
 		"set again in Fusion":          {request{Stored: rotated, StatedSetAt: ago(1), OnlyDate: true}, stated(1), account.NoRemark},
 		"a job that sends today":       {request{Stored: stated(85), StatedSetAt: ago(0)}, stated(0), account.MadeYounger},
-		"two passwords on one day":     {request{RelationToStored: next, Stored: stated(0), PreviousSetAt: ago(0), StatedSetAt: ago(0)}, stated(0), account.NoRemark},
+		"two passwords on one day": {
+			request{RelationToStored: next, Stored: stated(0), PreviousSetAt: ago(0), StatedSetAt: ago(0)}, stated(0), account.NoRemark,
+		},
 		"a playbook after a rotation":  {request{Stored: rotated, StatedSetAt: ago(70)}, rotated, account.OwnDateKept},
 		"only a date after a rotation": {request{Stored: rotated, StatedSetAt: ago(11), OnlyDate: true}, rotated, account.OwnDateKept},
 		"a new password":               {request{RelationToStored: next, Stored: stated(88)}, assumed(0), account.AgeAssumed},

@@ -41,7 +41,7 @@ type Record struct {
 	// HadCheckGap is set if checks have paused for longer than maxCheckGap since the last accepted login.
 	HadCheckGap bool `json:"interrupted,omitempty"`
 
-	// InconclusiveCheckCount counts consecutive checks without a usable answer. Cause is the reason for the last one.
+	// InconclusiveCheckCount counts consecutive checks without a usable answer. FailureReason is the reason for the last one.
 	InconclusiveCheckCount int       `json:"failures,omitempty"`
 	FailureReason          Reason    `json:"cause,omitempty"`
 	FailureDetail          string    `json:"cause_detail,omitempty"`

@@ -88,9 +88,9 @@ func (s Snapshot) refusalRecorded() bool {
 // lost. Call it only if the stored record is of an earlier revision. That record alone cannot tell, because the write may have stored
 // another password, or logged in.
 func (s Snapshot) refusedBeforeEdit() bool {
-	// A refusal after CredentialStoredAt concerns the stored password, unless CredentialStoredAt is earlier than the storing of that password. It is
-	// earlier for a standby, where it is the password's date; during a rotation, where it is the time of Oracle's change; and after a write
-	// of a new password, because a write reads the clock before it stores.
+	// A refusal after CredentialStoredAt concerns the stored password, unless CredentialStoredAt is earlier than the storing of that
+	// password. It is earlier for a standby, where it is the password's date; during a rotation, where it is the time of Oracle's change;
+	// and after a write of a new password, because a write reads the clock before it stores.
 	i := s.Integration
 	if i.NoPassword || i.Rotation.IsStandbyAccount || s.ChecksBarred() || s.Ledger.MayTryNewPassword {
 		return false

@@ -41,7 +41,8 @@ type RotationProgress struct {
 	SetRequestCount        int       `json:"sends,omitempty"` // the number of requests sent to set this password
 	SetUnanswered          bool      `json:"lost,omitempty"`  // a request got no answer, so Oracle may still apply it
 	GeneratedPasswordCount int       `json:"drawn,omitempty"` // passwords generated so far, including this one
-	// NewPasswordRefusals counts refused logins with the new password after Oracle confirmed the change. NewPasswordRefusedAt is the time of the latest.
+	// NewPasswordRefusals counts refused logins with the new password after Oracle confirmed the change. NewPasswordRefusedAt is the time
+	// of the latest.
 	NewPasswordRefusals  int       `json:"refusals,omitempty"`
 	NewPasswordRefusedAt time.Time `json:"refused_at,omitzero"`
 	Began                time.Time `json:"begun"`

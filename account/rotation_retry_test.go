@@ -91,7 +91,9 @@ func TestRetryDue(t *testing.T) {
 		"a delay": {
 			account.BackoffState{Failures: 1, NotBefore: accounttest.Start.Add(time.Second)}, accounttest.Start.Add(time.Second),
 		},
-		"the longest delay, by a clock a bit ahead":  {account.BackoffState{Failures: 1, NotBefore: accounttest.Start.Add(longest)}, accounttest.Start.Add(longest)},
+		"the longest delay, by a clock a bit ahead": {
+			account.BackoffState{Failures: 1, NotBefore: accounttest.Start.Add(longest)}, accounttest.Start.Add(longest),
+		},
 		"a delay that a clock stored that was ahead": {account.BackoffState{Failures: 1, NotBefore: accounttest.Start.Add(longest + 1)}, accounttest.Start},
 	} {
 		if at, ok := test.retry.Due(accounttest.Start); !ok || !at.Equal(test.want) {

@@ -55,8 +55,8 @@ type SigningKey struct {
 	Phase    KeyPhase  `json:"phase"`
 	SHA256   string    `json:"sha256"` // the certificate's fingerprint
 	NotAfter time.Time `json:"not_after"`
-	// TrialFailedAt is when a test request signed with this key last failed. Imported is set once the engine has imported the certificate.
-	// ImportTried is the time of the last attempt to import or remove the certificate.
+	// TrialFailedAt is when a test request signed with this key last failed. CertificateImported is set once the engine has imported the
+	// certificate. ImportTried is the time of the last attempt to import or remove the certificate.
 	TrialFailedAt       time.Time `json:"tried,omitzero"`
 	CertificateImported bool      `json:"imported,omitempty"`
 	ImportTried         time.Time `json:"import_tried,omitzero"`

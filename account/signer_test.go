@@ -126,7 +126,7 @@ func TestSignerPermits(t *testing.T) {
 		{"CFO", "https://pod.example", account.ErrUserNotSigned},
 		{"API_GL", "https://other.example", account.ErrHostNotSigned},
 	} {
-		if got := s.CheckUserAllowed(tt.user, tt.url); got != tt.want { //nolint:errorlint // Permits never wraps its errors
+		if got := s.CheckUserAllowed(tt.user, tt.url); got != tt.want { //nolint:errorlint // CheckUserAllowed never wraps its errors
 			t.Errorf("%s on %s: %v", tt.user, tt.url, got)
 		}
 	}

@@ -197,8 +197,8 @@ func (s Snapshot) worstOf(r Record, now time.Time, rules ...rule) Verdict {
 	return first
 }
 
-// isCriticalDespitePause reports whether v is critical, and no pause hides it. A pause hides an unreachable pod, because that is usual during maintenance.
-// It does not if applications have reported so many failed logins that they have stopped until an operator acts.
+// isCriticalDespitePause reports whether v is critical, and no pause hides it. A pause hides an unreachable pod, because that is usual
+// during maintenance. It does not if applications have reported so many failed logins that they have stopped until an operator acts.
 func (s Snapshot) isCriticalDespitePause(v Verdict, now time.Time) bool {
 	atDomain := v.Reason == ReasonSignerTrouble || v.Reason == ReasonDomainUnreachable
 	maintenance := v.State == StateUnreachable && !atDomain && !s.Ledger.AtMaxWithReaderFailures()

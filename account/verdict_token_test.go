@@ -81,7 +81,9 @@ func TestRefusedTokensAreCharged(t *testing.T) {
 		if got := lockout.AllowToken(ledger, now); got.Denial != lockout.Allowed {
 			t.Fatalf("the %d. token: %s", n+1, got.Denial)
 		}
-		charge := lockout.Charge{ID: string(rune('t' + n)), OtherPassword: true, Token: true, By: lockout.ByEngine, Time: now, SendDeadline: now.Add(time.Minute)}
+		charge := lockout.Charge{
+			ID: string(rune('t' + n)), OtherPassword: true, Token: true, By: lockout.ByEngine, Time: now, SendDeadline: now.Add(time.Minute),
+		}
 		ledger = ledger.WithCharge(charge).WithTokenOutcome(charge, oracle.LoginRefused, now)
 	}
 

@@ -242,7 +242,9 @@ func WithRefusals(n int) Change {
 		s.Integration.CredentialStoredAt, s.Ledger.DirectorySeesLogins = Start, true
 		for i := range n {
 			at := Start.Add(time.Duration(i-n+2) * time.Hour)
-			c := lockout.Charge{ID: string(rune('a' + i)), By: lockout.ByEngine, Subject: s.Integration.Subject(), Time: at, SendDeadline: at.Add(30 * time.Second)}
+			c := lockout.Charge{
+				ID: string(rune('a' + i)), By: lockout.ByEngine, Subject: s.Integration.Subject(), Time: at, SendDeadline: at.Add(30 * time.Second),
+			}
 			s.Ledger = s.Ledger.WithCharge(c).AfterFailedLogin(c, lockout.ChargeRefused, at)
 		}
 	}

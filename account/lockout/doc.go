@@ -18,9 +18,9 @@
 //
 //  4. Operators have caused OperatorLoginBudget charges within the last OperatorLoginWindow (DenyOperatorBudget).
 //
-// A release is also denied if a refusal and the failed logins of readers leave at most one attempt ([Ledger.ReaderFailuresRiskLock], DenyRefusedInARow),
-// and the retry of case 8 is then cancelled. Package rotation lets a release pass as any operator's login if another user of the pod shows
-// that an outage is over.
+// A release is also denied if a refusal and the failed logins of readers leave at most one attempt ([Ledger.ReaderFailuresRiskLock],
+// DenyRefusedInARow), and the retry of case 8 is then cancelled. Package rotation lets a release pass as any operator's login if another
+// user of the pod shows that an outage is over.
 //
 // The engine may otherwise log in, unless:
 //

@@ -74,8 +74,8 @@ func (l Ledger) allowEngine(limits Limits, by Initiator, now time.Time) Decision
 	}
 }
 
-// allowTransientFaultRetry decides on the extra login that shows whether a fault was transient. It denies a retry that could use up the engine's budget,
-// because the engine would then wait for an operator if the retry got no answer.
+// allowTransientFaultRetry decides on the extra login that shows whether a fault was transient. It denies a retry that could use up the
+// engine's budget, because the engine would then wait for an operator if the retry got no answer.
 func (l Ledger) allowTransientFaultRetry(limits Limits, now time.Time) Decision {
 	if len(l.Charges)+l.ReaderFailures+1 >= limits.LoginFailureBudget {
 		return Decision{Denial: DenyHeldForPerson}

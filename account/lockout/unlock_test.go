@@ -85,7 +85,9 @@ func TestRefusalAfterExpiredLockStaysCharged(t *testing.T) {
 			})
 			ledger := accounttest.SeeUnder(accounttest.Spent(accounttest.EngineRefused), shown, p, accounttest.Start)
 			tried := accounttest.Start.Add(35*time.Minute + p.UnlockDelay)
-			ledger.Charges = append(ledger.Charges, lockout.Charge{ID: "b", By: lockout.ByEngine, State: lockout.ChargeRefused, Time: tried, SendDeadline: tried})
+			ledger.Charges = append(ledger.Charges, lockout.Charge{
+				ID: "b", By: lockout.ByEngine, State: lockout.ChargeRefused, Time: tried, SendDeadline: tried,
+			})
 			ledger.DirectorySeesLogins, ledger.DirectoryCountedRefusal = true, tt.counted
 
 			ledger = accounttest.SeeUnder(ledger, accounttest.Counted(tt.shown), p, tried.Add(time.Minute))

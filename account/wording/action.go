@@ -120,7 +120,8 @@ func (t commandTarget) storeSecretCommand(fields ...string) string {
 	return shell.WithSecret("New "+strings.ReplaceAll(t.secretField, "_", " "), patch)
 }
 
-// storeFromFileAction returns the action that stores a secret from a file. Unlike the command of store, it is short enough to fit into a sentence.
+// storeFromFileAction returns the action that stores a secret from a file. Unlike the command of storeSecretAction, it is short enough to
+// fit into a sentence.
 func (t commandTarget) storeFromFileAction() action { return t.patch(t.secretField + "=@FILE") }
 
 func (t commandTarget) patch(fields ...string) action {

@@ -250,8 +250,8 @@ func (t messageInput) disabled() diagnosis {
 	return because(cause+".").do("If the password was changed in Fusion, store the new one first; when it is safe, enable the integration.", enable)
 }
 
-// withIntegrationDisabledCause adapts d, the diagnosis of a password, to a disabled integration. It puts cause first, and keeps it in the message at
-// any length.
+// withIntegrationDisabledCause adapts d, the diagnosis of a password, to a disabled integration. It puts cause first, and keeps it in the
+// message at any length.
 func (t messageInput) withIntegrationDisabledCause(d diagnosis, cause string) diagnosis {
 	d = d.withLeadingCause(cause).withRequiredCause(cause).note(d.passwordLoginsEndedStep)
 	d.passwordLoginsEndedStep = ""
