@@ -71,7 +71,7 @@ func (d Directory) DisplayState() account.DirectoryState {
 }
 
 // warnsOfExpiry reports whether the engine may be warning that the directory's own password expires, as it does within the policy's
-// expiry_warning. A working directory has an Action only during that period. In any other state, the status does not show whether the
+// expiry_warning. A working directory has a RepairCommand only during that period. In any other state, the status does not show whether the
 // period has begun, so warnsOfExpiry assumes that it has.
 func (d Directory) warnsOfExpiry() bool {
 	return d.Expiry != nil && (d.RepairCommand != "" || d.State != account.DirectoryOK)
@@ -101,8 +101,8 @@ func (d Directory) Severity() account.Severity {
 	return account.SeverityWarning
 }
 
-// Advice returns the message and the action for DisplayState. They are d.Message and d.Action, except after a failed rotation. The engine's
-// message does not mention that failure, so Advice composes its own.
+// Advice returns the message and the action for DisplayState. They are d.Message and d.RepairCommand, except after a failed rotation. The
+// engine's message does not mention that failure, so Advice composes its own.
 func (d Directory) Advice() (message, action string) {
 	if d.DisplayState() != DirectoryRotationFailed {
 		return d.Message, d.RepairCommand

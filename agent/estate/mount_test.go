@@ -90,7 +90,8 @@ func TestLastPageSetsMountWideFields(t *testing.T) {
 	last := estate.ReportPage{
 		Revision: "p-2", Full: true, EngineVersion: "v2", Counts: map[account.State]int{account.StateLocked: 1},
 		Directories: []estate.Directory{{Name: "idm"}}, Sweep: estate.Sweep{LagSeconds: 7}, Generated: time.Unix(9, 0),
-		Signers: []estate.Signer{{Name: "fin"}}, IntegrationCountByAccess: map[account.AccessKind]int{account.AccessBoth: 1}, PasswordLoginDeadline: at("2027-03-31T00:00:00Z"),
+		Signers: []estate.Signer{{Name: "fin"}}, IntegrationCountByAccess: map[account.AccessKind]int{account.AccessBoth: 1},
+		PasswordLoginDeadline: at("2027-03-31T00:00:00Z"),
 	}
 
 	got := estate.Mount{Path: "m", ReadFault: "sealed", Directories: []estate.Directory{{Name: "old"}}}.WithReport(first, last)

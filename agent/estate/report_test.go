@@ -113,7 +113,8 @@ func TestReadReport(t *testing.T) {
 			Readers: []estate.PasswordReader{{Name: "approle-gl", EntityID: "e-1", LastReadAt: *at("2026-11-23T07:00:00Z")}},
 		},
 		Modules: map[string]estate.Module{
-			"GL": {Result: "accessible", HTTPStatus: 200, ProbedResource: "ledgersLOV"}, "AP": {Result: "forbidden", HTTPStatus: 403, ProbedResource: "invoices"},
+			"GL": {Result: "accessible", HTTPStatus: 200, ProbedResource: "ledgersLOV"},
+			"AP": {Result: "forbidden", HTTPStatus: 403, ProbedResource: "invoices"},
 		},
 	}
 	if diff := cmp.Diff(want, got.Statuses[0]); diff != "" {

@@ -20,7 +20,7 @@ type Criterion struct {
 // An UnmatchedPattern is the position of a pattern that matches no integration at all.
 type UnmatchedPattern struct{ CriterionIndex, PatternIndex int }
 
-// Select returns the statuses that meet every criterion, in their order. The finders must have been made from the same statuses.
+// Select returns the statuses that meet every criterion, in their order. The matchers must have been made from the same statuses.
 func Select(all []Status, criteria ...Criterion) (selected []Status, misses []UnmatchedPattern) {
 	failed := make([]bool, len(all))
 	for c, criterion := range criteria {

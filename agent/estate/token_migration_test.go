@@ -31,9 +31,11 @@ func TestNextStep(t *testing.T) {
 		status estate.Status
 		want   estate.MigrationStep
 	}{
-		"an engine without tokens":     {estate.Status{}, estate.StepUnknown},
-		"no signer":                    {estate.Status{Access: account.AccessPassword, Usage: read(0)}, estate.StepSigner},
-		"a token that was never tried": {estate.Status{Access: account.AccessBoth, Token: &estate.TokenAccessStatus{Signer: "fin"}, Usage: read(0)}, estate.StepVerify},
+		"an engine without tokens": {estate.Status{}, estate.StepUnknown},
+		"no signer":                {estate.Status{Access: account.AccessPassword, Usage: read(0)}, estate.StepSigner},
+		"a token that was never tried": {
+			estate.Status{Access: account.AccessBoth, Token: &estate.TokenAccessStatus{Signer: "fin"}, Usage: read(0)}, estate.StepVerify,
+		},
 		"a token that is refused": {
 			estate.Status{
 				Access: account.AccessBoth, Token: &estate.TokenAccessStatus{Severity: account.SeverityCritical, LastSuccess: ago(time.Hour)},

@@ -29,7 +29,7 @@ func (p *planner) announce(i Incident) {
 	p.messages = append(p.messages, m)
 }
 
-// entryForAnnouncement returns the sent log entry for an incident that is being announced. Its ID begins with messageIDPrefix.
+// entryForAnnouncement returns the sent log entry for an incident that is being announced. Its OpeningMessageID begins with baseID.
 func (p *planner) entryForAnnouncement(i Incident, baseID string) SentIncident {
 	// The earlier entry's history carries over, so that a problem that comes and goes is recognized.
 	before := p.sentLog.Entries[i.Key]

@@ -218,7 +218,7 @@ func keysOfPasswords(passwords []ExpiringPassword) (keys []string) {
 }
 
 // announceGroupReminder announces the reminder m for the passwords with the given keys. It gives m an ID, and continues the thread that is
-// open for m.Key, if there is one.
+// open for m.ProblemKey, if there is one.
 func (p *planner) announceGroupReminder(m receiver.Message, first ExpiringPassword, keys []string) {
 	m.ID = fmt.Sprintf("%s/%d/%d", m.ProblemKey, first.ThresholdDays, p.now.Unix())
 	m.Thread = p.sentLog.Entries[m.ProblemKey].openThread()

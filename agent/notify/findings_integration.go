@@ -110,7 +110,8 @@ func incidentOf(key string, status estate.Status, now time.Time) Incident {
 	return incident
 }
 
-// hostIncidentOf returns the incident of an integration whose last check got no answer. Its URL is that of the host that did not answer.
+// hostIncidentOf returns the incident of an integration whose last check got no answer. Its ServerURL is that of the host that did not
+// answer.
 func hostIncidentOf(key string, status estate.Status, now time.Time) Incident {
 	incident := incidentOf(key, status, now)
 	incident.ServerURL = cmp.Or(status.FailingDomainURL, incident.ServerURL)

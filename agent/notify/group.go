@@ -301,8 +301,8 @@ func partition[T any](items []T, key func(T) string) [][]T {
 	return all
 }
 
-// splitIntoMessageBatches splits items into batches, each of which becomes one message. If more than estate.MaxUngroupedProblems items have the same key,
-// they share a batch. Every other item gets its own batch.
+// splitIntoMessageBatches splits items into batches, each of which becomes one message. If more than estate.MaxUngroupedProblems items have
+// the same key, they share a batch. Every other item gets its own batch.
 func splitIntoMessageBatches[T any](items []T, key func(T) string) [][]T {
 	var all [][]T
 	for _, similar := range partition(items, key) {

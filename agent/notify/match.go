@@ -37,8 +37,8 @@ type matcher struct {
 	resultsByReceiver map[string]matchResult // by receiver; replaced as a whole
 }
 
-// selectionsByReceiver returns the selection of each receiver that has a match, and logs new faults. Patterns are slow with thousands of integrations,
-// so they are tried again only after a change that can affect the result.
+// selectionsByReceiver returns the selection of each receiver that has a match, and logs new faults. Patterns are slow with thousands of
+// integrations, so they are tried again only after a change that can affect the result.
 func (m *matcher) selectionsByReceiver(snapshot estate.Snapshot) map[string]matchResult {
 	if !slices.ContainsFunc(m.receivers, Destination.hasIntegrationFilter) {
 		return nil

@@ -189,7 +189,8 @@ func (e SentIncident) hasAnnouncedMember(key string) bool {
 	return containsSorted(e.AnnouncedMembers, key)
 }
 
-// withCurrentAnnouncedMembers returns e updated with the current members of the outage i. A member that has recovered no longer counts as announced.
+// withCurrentAnnouncedMembers returns e updated with the current members of the outage i. A member that has recovered no longer counts as
+// announced.
 func (e SentIncident) withCurrentAnnouncedMembers(i Incident) SentIncident {
 	named := slices.DeleteFunc(keysOf(i.Members), func(key string) bool { return !containsSorted(e.OutageMembers, key) })
 	if len(named) > 0 { // an empty list would be read back from disk as nil, which means all of OutageMembers

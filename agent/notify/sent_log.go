@@ -42,7 +42,7 @@ type SentIncident struct {
 
 	OpeningMessageID string       `json:"id"`                  // ID of the message that opened the incident
 	Thread           string       `json:"thread,omitempty"`    // ID of the first message about the problem, if that is not OpeningMessageID
-	BaseID           string       `json:"base"`                // ID without the suffix for BaseIDReuseCount
+	BaseID           string       `json:"base"`                // OpeningMessageID without the suffix for BaseIDReuseCount
 	BaseIDReuseCount int          `json:"turn,omitempty"`      // number of earlier messages with the same BaseID
 	Title            string       `json:"title"`               // title of the alert's first message, repeated in its resolved message
 	QuotedOracleText string       `json:"quotation,omitempty"` // Oracle's words in the alert's first message, repeated in its resolved message

@@ -118,7 +118,8 @@ func TestPasswordLifeChart(t *testing.T) {
 		math.Abs(spent.X+spent.Width-c.NowX) > 0.01 {
 		t.Errorf("the life is drawn from %v, over %v", c.LifetimeBars[0], spent)
 	}
-	if last := c.StateHistoryBars[len(c.StateHistoryBars)-1]; last.Tone != toneCritical || math.Abs(last.X+last.Width-c.NowX) > 0.01 || last.Height <= c.StateHistoryBars[0].Height {
+	if last := c.StateHistoryBars[len(c.StateHistoryBars)-1]; last.Tone != toneCritical || math.Abs(last.X+last.Width-c.NowX) > 0.01 ||
+		last.Height <= c.StateHistoryBars[0].Height {
 		t.Errorf("it is now %+v", last)
 	}
 }

@@ -56,9 +56,9 @@ func affectsOnlyPassword(reason account.Reason) bool {
 	return false
 }
 
-// problemMayAffectTokens reports whether the integration has a problem that may stop its tokens too, although the token's own status is not critical.
-// An example is a refused login without a known cause: the user may be locked, and the token's last check may have passed only because the
-// token was issued before the lock.
+// problemMayAffectTokens reports whether the integration has a problem that may stop its tokens too, although the token's own status is not
+// critical. An example is a refused login without a known cause: the user may be locked, and the token's last check may have passed only
+// because the token was issued before the lock.
 func problemMayAffectTokens(r statusRow) bool {
 	return r.Token != nil && r.Token.Severity != account.SeverityCritical && needsAttention(r) && !loginWorks(r) && !affectsOnlyPassword(r.Reason)
 }

@@ -34,7 +34,10 @@ const (
 
 // expiryHistogramOf returns the histogram, or nil if it would have no bar.
 func expiryHistogramOf(all []statusRow, q query, now time.Time) *expiryHistogram {
-	h := expiryHistogram{Weeks: make([]expiryWeekBar, weeksAhead), SortByExpiryLink: query{Sort: byExpiry, Page: 1, Size: q.Size, Refresh: q.Refresh}.listLink()}
+	h := expiryHistogram{
+		Weeks:            make([]expiryWeekBar, weeksAhead),
+		SortByExpiryLink: query{Sort: byExpiry, Page: 1, Size: q.Size, Refresh: q.Refresh}.listLink(),
+	}
 	highest := 0
 	for _, r := range all {
 		end := effectivePasswordExpiry(r, now)

@@ -224,7 +224,10 @@ func stepOptions(all []statusRow, q query) []option {
 	if q.MigrationStep == "" && !slices.ContainsFunc(all, func(r statusRow) bool { return r.Access != "" }) {
 		return nil
 	}
-	options := []option{{Label: "any", Chosen: q.MigrationStep == ""}, {Value: stepUnfinished, Label: "not finished", Chosen: q.MigrationStep == stepUnfinished}}
+	options := []option{
+		{Label: "any", Chosen: q.MigrationStep == ""},
+		{Value: stepUnfinished, Label: "not finished", Chosen: q.MigrationStep == stepUnfinished},
+	}
 	for _, s := range steps() {
 		if s != estate.StepUnknown {
 			options = append(options, option{Value: string(s), Label: stepLabel(s), Chosen: q.MigrationStep == string(s)})

@@ -180,7 +180,8 @@ func stepLines(counts map[estate.MigrationStep]int, q query) []migrationStepLine
 // readerLines returns a line for each of up to maxReaders Vault clients. Clients that read the most passwords come first.
 func readerLines(counts map[readerID]int, q query) []readerLine {
 	ids := slices.SortedFunc(maps.Keys(counts), func(a, z readerID) int {
-		return cmp.Or(counts[z]-counts[a], cmp.Compare(a.name, z.name), cmp.Compare(a.entity, z.entity), cmp.Compare(a.migrationStepFilter, z.migrationStepFilter))
+		return cmp.Or(counts[z]-counts[a], cmp.Compare(a.name, z.name), cmp.Compare(a.entity, z.entity),
+			cmp.Compare(a.migrationStepFilter, z.migrationStepFilter))
 	})
 	entities := map[string]string{}
 	ambiguous := map[string]bool{}

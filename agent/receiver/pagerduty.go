@@ -49,7 +49,8 @@ type pagerDuty struct{ *httpReceiver }
 func (p pagerDuty) Send(ctx context.Context, m Message) error {
 	if m.Kind == Resolved {
 		return p.resolve(ctx, m, alertKey(m.ProblemKey, AlertKindAndSeverity{Trouble, account.SeverityCritical}),
-			alertKey(m.ProblemKey, AlertKindAndSeverity{Expiry, account.SeverityCritical}), alertKey(m.ProblemKey, AlertKindAndSeverity{Trouble, account.SeverityWarning}))
+			alertKey(m.ProblemKey, AlertKindAndSeverity{Expiry, account.SeverityCritical}),
+			alertKey(m.ProblemKey, AlertKindAndSeverity{Trouble, account.SeverityWarning}))
 	}
 
 	own := alertKey(m.ProblemKey, AlertKindAndSeverity{m.Kind, m.Severity})
