@@ -149,7 +149,7 @@ func (b *backend) enabledEntry(ctx context.Context, name string) (store.Integrat
 	return entry, cmp.Or(err, checkEnabled(store.IntegrationRef(name), entry.Disabled))
 }
 
-// readCredentialAndRecordUse returns an integration with its password, and records who read it. If the request has watch=true, readCredentialAndRecordUse also
+// readCredentialAndRecordUse returns an integration with its password, and records who read it. If the request has watch=true, it also
 // returns the password's state, such as rotating or refused.
 func (b *backend) readCredentialAndRecordUse(ctx context.Context, req request) (entry store.IntegrationEntry, watch rotation.PasswordUsability, err error) {
 	entry, err = b.enabledEntry(ctx, req.name)

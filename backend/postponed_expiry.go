@@ -14,7 +14,7 @@ import (
 
 // This file warns if a request postpones a password's expiry as a side effect, for example by changing its policy or its directory.
 
-// A storedPasswordIdentity identifies a stored password across a request. The key changes if the request replaces the password or sets its date.
+// A storedPasswordIdentity identifies a stored password across a request. It changes if the request replaces the password or sets its date.
 type storedPasswordIdentity struct {
 	entryID       string
 	user          account.ID // the user name only, because a request may change the pod's URL

@@ -141,7 +141,11 @@ func wantRulesInPolicy(t *testing.T, rules *oracle.PasswordRules, said map[strin
 		}
 	}
 
-	for name, got := range map[string]string{"allowedChars": rules.AllowedChars, "disallowedChars": rules.ForbiddenChars, "requiredChars": rules.RequiredChars} {
+	for name, got := range map[string]string{
+		"allowedChars":    rules.AllowedChars,
+		"disallowedChars": rules.ForbiddenChars,
+		"requiredChars":   rules.RequiredChars,
+	} {
 		text, _ := said[name].(string)
 		set := []rune(got)
 		if !slices.IsSorted(set) || len(slices.Compact(slices.Clone(set))) != len(set) || len(set) > 256 {

@@ -86,7 +86,7 @@ func (c credential) header() string {
 
 // do sends a request and classifies the response. All requests of this package go through it.
 //
-// It retries transient failures up to endpoint.RetryAttempts times within the deadline of ctx. It never retries a login that may
+// It retries transient failures up to endpoint.MaxRequestRetries times within the deadline of ctx. It never retries a login that may
 // have reached Oracle but got no response, because Oracle may already have counted a failed login.
 func (c *Client) do(ctx context.Context, endpoint Endpoint, req request) Answer {
 	if !HostAllowed(endpoint.AllowedHosts, endpoint.ServerURL) {

@@ -27,8 +27,8 @@ type Attempt struct {
 	// Release means that the login is an operator's release, whose password Oracle may have refused already. The guard then denies the
 	// login if one more refusal could lock the account.
 	Release bool
-	// TokenKind says whether a token comes from a signer or a client secret, which selects the guard's rule for sending it. Uncounted means
-	// that a refusal of the token is not charged, because it verifies a new client secret, whose user may not exist yet.
+	// TokenKind says whether a token comes from a signer or a client secret, which selects the guard's rule for sending it.
+	// SkipChargeIfRefused means that a refusal of the token is not charged, because it verifies a new client secret, whose user may not exist yet.
 	TokenKind           account.LoginKind
 	SkipChargeIfRefused bool
 	// DryRun means that the Verifier only returns the lockout guard's decision. Nothing is sent or stored.

@@ -61,7 +61,7 @@ type Engine struct {
 	scheduledCacheLoadCount int64 // the cache's load count when all entries were last scheduled
 }
 
-// A MountComponents holds the parts of one mount that Vault's paths call.
+// MountComponents holds the parts of one mount that Vault's paths call.
 type MountComponents struct {
 	Engine  *Engine
 	Store   *store.Store

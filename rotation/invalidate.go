@@ -143,9 +143,9 @@ func (e *Engine) resetUsers(ctx context.Context, name string, o ResetOptions) ([
 	return resets, err
 }
 
-// resetToUnknownPassword resets one user's password. It holds the account's lock, so no write can verify a password for that user in the meantime. A
-// write that has already verified one cannot store an outdated password either. If it writes another entry, it has claimed the account,
-// which is then not reset. If it writes this entry, it fails with a conflict.
+// resetToUnknownPassword resets one user's password. It holds the account's lock, so no write can verify a password for that user in the
+// meantime. A write that has already verified one cannot store an outdated password either. If it writes another entry, it has claimed the
+// account, which is then not reset. If it writes this entry, it fails with a conflict.
 func (e *Engine) resetToUnknownPassword(ctx context.Context, name, username string, o ResetOptions) (account.UserResetReport, error) {
 	cached, _ := e.cache.EntryOf(name)
 	unlock, err := e.verifier.LockAccountMutex(ctx, account.IDOf(username, cached.ServerURL))

@@ -228,9 +228,9 @@ func (r *lookupRound) scheduleCheckIfChanged(ctx context.Context, s account.Snap
 	return true
 }
 
-// noteChangeSinceCheck returns how status differs from what the account's last check found, and reports whether that should make a check due. A check
-// normally stores the new status, which removes the difference. A check that skips the account, as one of only the token does, leaves the
-// difference, so the same change makes a check due only once.
+// noteChangeSinceCheck returns how status differs from what the account's last check found, and reports whether that should make a check
+// due. A check normally stores the new status, which removes the difference. A check that skips the account, as one of only the token does,
+// leaves the difference, so the same change makes a check due only once.
 func (r *lookupRound) noteChangeSinceCheck(s account.Snapshot, status oracle.UserStatus) (change account.LookupChange, isNew bool) {
 	i := s.Integration
 	change, changed := s.ChangeSinceCheck(status, !r.engineStartIfFirstRound.IsZero())

@@ -105,8 +105,8 @@ type releaseDecisions struct {
 	byOwner map[account.PasswordOwner]lockout.Decision
 }
 
-// recordDecision records the guard's decision for one of the owner's accounts, and returns err. ErrRunning is recorded as a denial and not returned.
-// For a pair, a denial of one account is not overwritten by the decision for the other.
+// recordDecision records the guard's decision for one of the owner's accounts, and returns err. ErrRunning is recorded as a denial and not
+// returned. For a pair, a denial of one account is not overwritten by the decision for the other.
 func (d *releaseDecisions) recordDecision(owner account.PasswordOwner, decision lockout.Decision, err error) error {
 	if errors.Is(err, ErrRunning) {
 		decision = lockout.Decision{Denial: lockout.DenyRotationUnderWay}

@@ -361,9 +361,9 @@ func (r *Rotator) promote(ctx context.Context, cred account.Credential, password
 	return Outcome{Rotated: err == nil && step.PasswordRotated}, err
 }
 
-// completedCredentialAndStep returns the credential and the step that end a rotation whose new password has logged in. If that login shows that the standby
-// of a pair has less access to a module than the current account, the rotation keeps the password but does not swap the accounts. An
-// operator can force the swap by requesting a rotation while the status reports what the standby lacks.
+// completedCredentialAndStep returns the credential and the step that end a rotation whose new password has logged in. If that login shows
+// that the standby of a pair has less access to a module than the current account, the rotation keeps the password but does not swap the
+// accounts. An operator can force the swap by requesting a rotation while the status reports what the standby lacks.
 func (r *Rotator) completedCredentialAndStep(cred account.Credential, password secret.Value, step store.RotationStep) (account.Credential, store.RotationStep) {
 	if cred.Standby != nil {
 		s, _ := r.store.Cache().Snapshot(cred.Owner.Name)

@@ -34,7 +34,8 @@ func (r *Rotator) verifyAfterPasswordSet(ctx context.Context, cred account.Crede
 	return r.verifyAndSaveRotation(ctx, cred, test)
 }
 
-// newPasswordLoginParams returns the parameters of the first login with a new password: whose login budget it uses, and whether a refusal is retried.
+// newPasswordLoginParams returns the parameters of the first login with a new password: whose login budget it uses, and whether a refusal
+// is retried.
 func newPasswordLoginParams(cred account.Credential, now time.Time) rotationLoginParams {
 	if cred.Progress.By != lockout.ByOperator {
 		return rotationLoginParams{by: lockout.BySettling}

@@ -180,7 +180,7 @@ func (r *Rotator) save(ctx context.Context, loaded, next account.Credential, ste
 	return stored, nil
 }
 
-// A rotationLoginParams holds the parameters of one login during a rotation.
+// rotationLoginParams holds the parameters of one login during a rotation.
 type rotationLoginParams struct {
 	kind              AttemptKind
 	passwords         account.Passwords

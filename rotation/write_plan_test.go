@@ -39,14 +39,23 @@ func TestPlanWrite(t *testing.T) {
 		"new integration with only tokens": {change: single + tokenOnly, want: WritePlan{CurrentTokenLogin: required}},
 		"description or same password":     {old: single + standby + signer + directory, change: `"description": "x",`},
 		"modules in another order":         {old: single + standby + signer, change: `"modules": ["AP", "GL"],`},
-		"new password":                     {old: single + standby + signer, req: request{HasNewPassword: true}, want: WritePlan{CurrentPasswordLogin: required}},
-		"new standby password":             {old: single + standby + signer, req: request{HasNewStandbyLogin: true}, want: WritePlan{StandbyPasswordLogin: required}},
-		"new user":                         {old: single + standby + signer, change: `"username": "B",`, want: WritePlan{CurrentPasswordLogin: required, CurrentTokenLogin: required}},
-		"new probe":                        {old: single, change: `"probes": {"GL": "x"},`, want: WritePlan{CurrentPasswordLogin: required}},
-		"new directory":                    {old: single, change: directory, want: WritePlan{LookUpInNewDirectory: true}},
-		"directory removed":                {old: single + directory, change: `"directory": "",`},
-		"new signer of a pair":             {old: single + standby, change: signer, want: WritePlan{CurrentTokenLogin: required, StandbyTokenLogin: required}},
-		"signer removed":                   {old: single + standby + signer, change: `"signer": "",`},
+		"new password": {
+			old: single + standby + signer, req: request{HasNewPassword: true},
+			want: WritePlan{CurrentPasswordLogin: required},
+		},
+		"new standby password": {
+			old: single + standby + signer, req: request{HasNewStandbyLogin: true},
+			want: WritePlan{StandbyPasswordLogin: required},
+		},
+		"new user": {
+			old: single + standby + signer, change: `"username": "B",`,
+			want: WritePlan{CurrentPasswordLogin: required, CurrentTokenLogin: required},
+		},
+		"new probe":            {old: single, change: `"probes": {"GL": "x"},`, want: WritePlan{CurrentPasswordLogin: required}},
+		"new directory":        {old: single, change: directory, want: WritePlan{LookUpInNewDirectory: true}},
+		"directory removed":    {old: single + directory, change: `"directory": "",`},
+		"new signer of a pair": {old: single + standby, change: signer, want: WritePlan{CurrentTokenLogin: required, StandbyTokenLogin: required}},
+		"signer removed":       {old: single + standby + signer, change: `"signer": "",`},
 
 		"new URL":     {old: single + standby + signer, change: url, want: WritePlan{required, required, required, required, false}},
 		"new CA":      {old: single + standby + signer, change: `"ca_cert": "x",`, want: WritePlan{required, required, required, none, false}},
@@ -69,12 +78,19 @@ func TestPlanWrite(t *testing.T) {
 		},
 		"password kept, a token has worked": {old: single + signer, state: accounttest.WithToken()},
 
-		"move":                 {old: single + standby, change: url, req: request{IsPodMove: true}, want: WritePlan{CurrentPasswordLogin: required, StandbyPasswordLogin: required}},
-		"move, rotating":       {old: single + rotating, change: url, req: request{IsPodMove: true}},
-		"move, rotating pair":  {old: single + standby + rotating, change: url, req: request{IsPodMove: true}, want: WritePlan{CurrentPasswordLogin: required}},
-		"move, current locked": {old: single + standby, change: url, req: request{IsPodMove: true}, state: locked, want: WritePlan{StandbyPasswordLogin: required}},
+		"move": {
+			old: single + standby, change: url, req: request{IsPodMove: true},
+			want: WritePlan{CurrentPasswordLogin: required, StandbyPasswordLogin: required},
+		},
+		"move, rotating":      {old: single + rotating, change: url, req: request{IsPodMove: true}},
+		"move, rotating pair": {old: single + standby + rotating, change: url, req: request{IsPodMove: true}, want: WritePlan{CurrentPasswordLogin: required}},
+		"move, current locked": {
+			old: single + standby, change: url, req: request{IsPodMove: true}, state: locked,
+			want: WritePlan{StandbyPasswordLogin: required},
+		},
 		"move, standby locked": {
-			old: single + standby, change: url, req: request{IsPodMove: true}, state: accounttest.BesideStandby(locked), want: WritePlan{CurrentPasswordLogin: required},
+			old: single + standby, change: url, req: request{IsPodMove: true}, state: accounttest.BesideStandby(locked),
+			want: WritePlan{CurrentPasswordLogin: required},
 		},
 	}
 

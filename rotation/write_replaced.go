@@ -23,7 +23,7 @@ type passwordWrite struct {
 	integration        store.IntegrationEntry // as it is stored; zero for a directory
 }
 
-// A writtenPasswordFacts is what the engine knows about the past of a password that is being written. It is zero if that password is the stored
+// writtenPasswordFacts holds what the engine knows about the past of a password that is being written. It is zero if that password is the stored
 // one.
 type writtenPasswordFacts struct {
 	replacedByRotationAt    time.Time // when a rotation replaced the password, or zero
@@ -140,8 +140,8 @@ func (w *Writer) checkEarlierDirectorySecret(ctx context.Context, options patch.
 	return history.mustVerifyBeforeServing(), err
 }
 
-// writtenPasswordHistory returns the history of a written password. It checks old.PreviousPassword as well as the ledger, because older versions of the
-// plugin did not record replaced passwords in the ledger.
+// writtenPasswordHistory returns the history of a written password. It checks old.PreviousPassword as well as the ledger, because older
+// versions of the plugin did not record replaced passwords in the ledger.
 func (w *Writer) writtenPasswordHistory(ctx context.Context, options patch.Options, c passwordWrite) (writtenPasswordFacts, error) {
 	// Compare the users without their URLs, because a deployment script may still send the URL from before a move.
 	hasStored := !c.old.Password.IsZero()

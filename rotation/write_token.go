@@ -116,7 +116,8 @@ func (p plannedWrite) tokenError(entry store.IntegrationEntry, verified tokenVer
 			"in time (%s). %s%s", oracle.Host(entry.ServerURL), account.CauseText(f), sharedTimeAdvice, p.untestedTokenAdvice())
 	case f.CauseProbe != "":
 		return usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable,
-			"nothing was stored, because the user's token could not be tested: %s %s", wording.PodUnreachableMessage(f, entry.ServerURL), p.untestedTokenAdvice()))
+			"nothing was stored, because the user's token could not be tested: %s %s",
+			wording.PodUnreachableMessage(f, entry.ServerURL), p.untestedTokenAdvice()))
 	}
 	return usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable,
 		"nothing was stored, because the user's token could not be tested (%s). %s", account.AnswerText(f.Cause), p.untestedTokenAdvice()))

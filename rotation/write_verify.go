@@ -267,8 +267,8 @@ func (p plannedWrite) attemptKind() AttemptKind {
 	return writtenLogin
 }
 
-// recordLoginAndScheduleCheck records that the stored password works, and schedules an immediate check to update the status. It is called when a write
-// logged in with that password but was then rejected for another reason.
+// recordLoginAndScheduleCheck records that the stored password works, and schedules an immediate check to update the status. It is called
+// when a write logged in with that password but was then rejected for another reason.
 func (w *Writer) recordLoginAndScheduleCheck(ctx context.Context, name string, ledger lockout.Ledger) {
 	snapshot, found := w.cache.Snapshot(name)
 	if !found {

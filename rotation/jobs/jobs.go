@@ -56,8 +56,8 @@ func (g *Group) Go(job func()) error {
 	return nil
 }
 
-// StartMainLoopOnce calls setup and starts the mount's main loop, unless StartMainLoopOnce or Stop was called before. The loop receives two contexts: Stop
-// cancels the first immediately, and the second after a grace period.
+// StartMainLoopOnce calls setup and starts the mount's main loop, unless StartMainLoopOnce or Stop was called before. The loop receives two
+// contexts: Stop cancels the first immediately, and the second after a grace period.
 func (g *Group) StartMainLoopOnce(ctx context.Context, setup func(), loop func(running, work context.Context)) {
 	g.mu.Lock()
 	defer g.mu.Unlock()

@@ -103,7 +103,8 @@ func checkReadOnlyField[T comparable](name string, f Field[T], stored T) error {
 	return nil
 }
 
-// isFromImportCommand reports whether the write comes from the agent's import command, which sends either if_refused, or cas=0 with auto_rotate=false.
+// isFromImportCommand reports whether the write comes from the agent's import command, which sends either if_refused, or cas=0 with
+// auto_rotate=false.
 func (p Integration) isFromImportCommand() bool {
 	return p.IfRefused || (p.CAS == Set(0) && p.AutoRotate == Set(false))
 }

@@ -32,7 +32,7 @@ func (c *Cache) Load(ctx context.Context) error {
 
 	// A write during a load makes the loaded data outdated. The data is then discarded, and the load starts over.
 	for range maxLoads {
-		if c.isUpToDate() { // the caller that held c.loading before may have done the work
+		if c.isUpToDate() { // the caller that held c.loadSemaphore before may have done the work
 			return nil
 		}
 

@@ -260,7 +260,8 @@ func (s *Store) SaveBackdatedHealth(ctx context.Context, loaded account.Director
 			return nil
 		}
 
-		if err := tx.putOrDeleteKey(ctx, DirectoryRef(name), directoryHealthPrefix+name, &directoryHealthEntry{DirectoryID: loaded.ID, Health: next}); err != nil {
+		if err := tx.putOrDeleteKey(ctx, DirectoryRef(name), directoryHealthPrefix+name,
+			&directoryHealthEntry{DirectoryID: loaded.ID, Health: next}); err != nil {
 			return err
 		}
 		if next.State != cached.Health.State {

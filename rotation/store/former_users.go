@@ -205,8 +205,8 @@ func (s *Store) SaveInvalidation(
 	}, event)
 }
 
-// MarkOldPasswordsInvalidated records that all old passwords of an integration were proved to be invalid. It returns ErrConcurrentChange if the entry
-// was replaced or its former users changed since the caller read loaded, or if its own user has no verified invalidation.
+// MarkOldPasswordsInvalidated records that all old passwords of an integration were proved to be invalid. It returns ErrConcurrentChange if
+// the entry was replaced or its former users changed since the caller read loaded, or if its own user has no verified invalidation.
 func (s *Store) MarkOldPasswordsInvalidated(ctx context.Context, name string, loaded IntegrationEntry) error {
 	return s.editIntegration(ctx, name, loaded, func(entry *IntegrationEntry) error {
 		if entry.LastInvalidation.Result != account.ResultVerified || !slices.Equal(entry.FormerUsernames(), loaded.FormerUsernames()) {

@@ -28,8 +28,8 @@ func (s *Store) OlderHistory(ctx context.Context, name string) (account.History,
 	return entry.History, err
 }
 
-// writeRoleAuditEvents writes an audit event for each change of a user's Oracle roles, and returns the roles and history events to store. If a write
-// fails, writeRoleAuditEvents returns the old roles, so that the next check detects the changes again.
+// writeRoleAuditEvents writes an audit event for each change of a user's Oracle roles, and returns the roles and history events to store.
+// If a write fails, writeRoleAuditEvents returns the old roles, so that the next check detects the changes again.
 func (s *Store) writeRoleAuditEvents(ctx context.Context, cached CachedIntegration, snapshot account.Snapshot, now time.Time) (account.Roles, []account.Event) {
 	roles, changes := cached.Roles.WithObservation(snapshot, now)
 	var events []account.Event

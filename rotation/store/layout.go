@@ -124,7 +124,7 @@ type IntegrationEntry struct {
 	// standby user that only earlier releases stored.
 	Former         []account.FormerUser `json:"former_users,omitempty"`
 	RetiredStandby string               `json:"retired_standby,omitempty"`
-	// The next four fields apply to an integration without a password. Invalidation is the last reset of its user's password.
+	// The next four fields apply to an integration without a password. LastInvalidation is the last reset of its user's password.
 	// OldPasswordsInvalidated is set if no user, current or former, was then left to reset; earlier releases set it without a login to
 	// prove the reset, and stored no LastInvalidation. PasswordResetWaived is set if an operator has named the integration's own user in
 	// forget_former_users. RetiredAfterLoginsEndedAt is when the password was removed, if Oracle had ended password logins by then.

@@ -112,7 +112,7 @@ func (s *Store) endedMoveApprovals(ctx context.Context, name string) ([]endedMov
 	return slices.DeleteFunc(entry.Targets, func(t endedMoveApproval) bool { return time.Since(t.ApprovalEndedAt) > MoveLifetime }), err
 }
 
-// saveEndedMoveApproval adds the new URL and CA certificate of the stored approval to the former targets for its name. Call it before the
+// saveEndedMoveApproval adds the new URL and CA certificate of the stored approval to the ended approvals for its name. Call it before the
 // approval is overwritten or deleted.
 func (tx *EntryWriter) saveEndedMoveApproval(ctx context.Context, name string) error {
 	s := tx.store

@@ -91,7 +91,8 @@ func (e PasswordsEntry) ToAccount() account.Passwords {
 	return passwords
 }
 
-// withAccountPasswords returns a copy of the entry that has the given passwords. An unchanged password keeps its set time and StoredPasswordWorked flag.
+// withAccountPasswords returns a copy of the entry that has the given passwords. An unchanged password keeps its set time and
+// StoredPasswordWorked flag.
 func (e PasswordsEntry) withAccountPasswords(passwords account.Passwords) PasswordsEntry {
 	if !passwords.Stored.Equal(e.Password.Value) {
 		e.PasswordSetTime = passwords.SetAt

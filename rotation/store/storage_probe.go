@@ -12,8 +12,8 @@ import (
 // probeInterval is how often storage is tested while it refuses writes.
 const probeInterval = time.Minute
 
-// recordStorageHealth records whether a write to storage failed, so that the status of integrations has a warning while their check results cannot be
-// stored. It ignores a write that its caller canceled, because that does not show whether storage works.
+// recordStorageHealth records whether a write to storage failed, so that the status of integrations has a warning while their check results
+// cannot be stored. It ignores a write that its caller canceled, because that does not show whether storage works.
 func (s *Store) recordStorageHealth(ctx context.Context, key string, err error) {
 	failed := StorageFailed(err)
 	if err != nil && (!failed || errors.Is(ctx.Err(), context.Canceled)) {

@@ -334,7 +334,8 @@ func (s *Store) RecordTTL(name string, version int, until time.Time) {
 func (s *Store) ReadersMayCacheUntil(name string, version int) (until time.Time) {
 	cached, _ := s.cache.Integration(name)
 	for _, reader := range cached.passwordReaders {
-		if reader.LastReadAt.Before(s.started.Truncate(time.Second)) && (version < cached.Entry.CredentialVersion || cached.Entry.CredentialStoredAt.Before(s.started)) {
+		if reader.LastReadAt.Before(s.started.Truncate(time.Second)) &&
+			(version < cached.Entry.CredentialVersion || cached.Entry.CredentialStoredAt.Before(s.started)) {
 			until = clock.Later(until, reader.LastReadAt.Add(account.MaxCredentialTTL))
 		}
 	}

@@ -110,7 +110,7 @@ func (t *userTokens) peek(cached *cachedToken) cachedToken {
 	return *cached
 }
 
-// peekWithoutStaleToken returns a copy of the cache entry. If need.recent is set, the copy omits a token older than requestInterval.
+// peekWithoutStaleToken returns a copy of the cache entry. If need.requiresFreshToken is set, the copy omits a token older than requestInterval.
 func (t *userTokens) peekWithoutStaleToken(cached *cachedToken, need tokenNeed) cachedToken {
 	known := t.peek(cached)
 	if need.requiresFreshToken && time.Since(known.receivedAt) >= requestInterval {

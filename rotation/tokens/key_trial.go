@@ -14,7 +14,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// maxTrialUsers limits the number of users for whom a multiKeyTokenTrial requests tokens. The next multiKeyTokenTrial starts with the untried users.
+// maxTrialUsers limits the number of users for whom a multiKeyTokenTrial requests tokens. The next trial starts with the untried users.
 const maxTrialUsers = 10
 
 // A multiKeyTokenTrial tries a signer's keys until the identity domain issues a token. After a refusal it can try other users, to learn whether the
