@@ -50,7 +50,9 @@ func logEntriesForChanges(before, after mountState) []mountChangeLogEntry {
 	case "":
 		entries = append(entries, mountChangeLogEntry{hclog.Info, "sweeps can be started again", nil})
 	default:
-		entries = append(entries, mountChangeLogEntry{hclog.Warn, "sweep cannot be started", []any{"error", after.mount.SweepStartFault, "kind", after.sweepFaultKind}})
+		entries = append(entries, mountChangeLogEntry{
+			hclog.Warn, "sweep cannot be started", []any{"error", after.mount.SweepStartFault, "kind", after.sweepFaultKind},
+		})
 	}
 	return entries
 }

@@ -12,8 +12,8 @@ import (
 // PageSize is the largest number of statuses in a page of the report. It is the engine's default, and a full page is about 1 MB.
 const PageSize = 500
 
-// smallestPage is the smallest page size that ReadStatusReport tries. Vault fails a request whose response is too large for its audit log, so ReadStatusReport
-// retries with smaller pages. A page of this size always fits, so a failure must have another cause.
+// smallestPage is the smallest page size that ReadStatusReport tries. Vault fails a request whose response is too large for its audit log,
+// so ReadStatusReport retries with smaller pages. A page of this size always fits, so a failure must have another cause.
 const smallestPage = 4
 
 // IsLast reports whether page is the last page of a report.
@@ -22,7 +22,7 @@ func IsLast(page estate.ReportPage) bool { return !page.More && len(page.Statuse
 // ReadStatusReport reads one page of a mount's report. A nonempty "since" limits the report to changes after that revision. The "after"
 // argument is the name of the last integration on the previous page.
 //
-// Vault fails a request if no audit device can log the response, which happens when a page is too large for syslog. Report then
+// Vault fails a request if no audit device can log the response, which happens when a page is too large for syslog. ReadStatusReport then
 // retries with a fifth of the page size, up to three times. It remembers the size that worked for the mount.
 func (e *Client) ReadStatusReport(ctx context.Context, mount, since, after string) (estate.ReportPage, error) {
 	for size := e.pageSize(mount); ; size /= 5 {

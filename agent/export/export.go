@@ -77,7 +77,7 @@ type Summary struct {
 	NotRecorded   []string  `json:"not_recorded"` // what the engine cannot see
 }
 
-// An Exporter is a request for the audit record and the inventory of some mounts.
+// An Exporter exports the audit record and the inventory of some mounts.
 type Exporter struct {
 	Engine   Engine
 	Mounts   []estate.Mount

@@ -100,8 +100,8 @@ func sameUser(a, b string) bool { return account.IDOf(a, "") == account.IDOf(b, 
 
 func samePod(a, b string) bool { return account.IDOf("", a) == account.IDOf("", b) }
 
-// updateActiveUsers sets the integration's active users from t.judgedUntil on. It adds a row for each new user, and marks the rows of users that are
-// not listed as having left.
+// updateActiveUsers sets the integration's active users from t.judgedUntil on. It adds a row for each new user, and marks the rows of users
+// that are not listed as having left.
 func (t *timeline) updateActiveUsers(users []account.UserAuditFacts) {
 	var active []*userRowBuilder
 	for _, user := range users {
@@ -157,8 +157,8 @@ func (t *timeline) apply(e Event) {
 		}
 		ended := e.changes(ownField) || ownRotation
 
-		// Record when a write replaced the same user's password. If that was soon after it was stored, trackedPassword.complianceReason may excuse it
-		// as mistyped.
+		// Record when a write replaced the same user's password. If that was soon after it was stored, trackedPassword.complianceReason may
+		// excuse it as mistyped.
 		sameUsers := !e.changes("username", "standby_username")
 		if ended && e.Kind == account.AuditChange && sameUsers {
 			r.password.replacedByOperatorAt = e.Time
@@ -270,8 +270,8 @@ func (r *userRowBuilder) judgeAndUntrackPassword() {
 	r.password = trackedPassword{}
 }
 
-// complianceReason returns the reason for the verdict on a password, except for PasswordTooOld, which judgeAge decides. verifiedPasswordSetAt is the
-// date of the user's last password that Oracle accepted, or zero.
+// complianceReason returns the reason for the verdict on a password, except for PasswordTooOld, which judgeAge decides.
+// verifiedPasswordSetAt is the date of the user's last password that Oracle accepted, or zero.
 func (p trackedPassword) complianceReason(verifiedPasswordSetAt time.Time) ComplianceReason {
 	// A password that Oracle never accepted and that was soon replaced counts as mistyped. Oracle then still had the last password that it
 	// accepted, so the mistake is excused only if that password was not too old.

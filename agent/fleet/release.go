@@ -50,7 +50,8 @@ func Release(e *engine.Client, countReset bool) Action {
 				throttledIf(s.Reason == account.ReasonThrottled)
 		}
 		if why, command := unverifiedReleaseAdvice(selected, s, countReset); why != "" {
-			return Resultf(Unfinished, "the hold is lifted, but Oracle has accepted no login: %s", why).WithDefaultRepairCommand(command).withWarnings(warnings...)
+			return Resultf(Unfinished, "the hold is lifted, but Oracle has accepted no login: %s", why).
+				WithDefaultRepairCommand(command).withWarnings(warnings...)
 		}
 		return Resultf(Done, "released; the state is %s", s.State).withWarnings(warnings...)
 	}

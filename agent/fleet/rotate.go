@@ -47,7 +47,8 @@ func (r Rotator) Rotate(ctx context.Context, s estate.Status, dryRun bool) Resul
 
 	result := r.ensureRotations(ctx, s, 1, dryRun)
 	if result.Outcome == Unchanged && s.Critical() {
-		return result.withWarnings(fmt.Sprintf("its state is %s, although it needs no rotation: %s", s.State, s.Message)).WithDefaultRepairCommand(s.RepairCommand)
+		return result.withWarnings(fmt.Sprintf("its state is %s, although it needs no rotation: %s", s.State, s.Message)).
+			WithDefaultRepairCommand(s.RepairCommand)
 	}
 	return result
 }

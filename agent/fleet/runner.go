@@ -40,7 +40,10 @@ func ReadLimits(ctx context.Context, e *engine.Client, mounts []string) Concurre
 		configured := limits
 		switch err := e.Read(ctx, mount, "config", nil, &configured); {
 		case err == nil:
-			limits = ConcurrencyLimits{min(limits.MaxConcurrentTasks, configured.MaxConcurrentTasks), min(limits.MaxConcurrentTasksPerPod, configured.MaxConcurrentTasksPerPod)}
+			limits = ConcurrencyLimits{
+				min(limits.MaxConcurrentTasks, configured.MaxConcurrentTasks),
+				min(limits.MaxConcurrentTasksPerPod, configured.MaxConcurrentTasksPerPod),
+			}
 		case !engine.IsKind(err, engine.Denied, engine.NotFound):
 			return ConcurrencyLimits{MaxConcurrentTasks: 1, MaxConcurrentTasksPerPod: 1}
 		}

@@ -56,7 +56,7 @@ func ReadKV(ctx context.Context, vault Vault, root string, o Options, progress f
 	}
 
 	// The root path may itself be a secret. If so, and nothing is listed below it, drop the errors of the listing, which are all that
-	// r.source.Users holds so far. Importing a single secret needs no permission to list.
+	// r.parsed.Users holds so far. Importing a single secret needs no permission to list.
 	foundNothing := len(secrets)+len(r.parsed.Users) == 0
 	if data, err := r.read(ctx, folder); err == nil && len(data) > 0 {
 		if r.listedCount == 0 {
@@ -196,7 +196,7 @@ func kvError(action string, err error) error {
 	return fmt.Errorf("%s: Vault returned %d: check Vault's log", action, response.StatusCode)
 }
 
-// addSecret adds the user in a secret to r.source, or a note on why the secret has none. The data of a deleted secret is nil.
+// addSecret adds the user in a secret to r.parsed, or a note on why the secret has none. The data of a deleted secret is nil.
 func (r *kvReader) addSecret(name, defaultName string, data map[string]any) {
 	where := r.mount + name
 	if data == nil {

@@ -59,7 +59,8 @@ func (t *target) replaceRefusedPasswords(ctx context.Context, u User, s estate.S
 	stored := storedAccounts(s)
 	if s.Access == account.AccessToken {
 		if stored[0].cannotLogIn() {
-			return fleet.Resultf(fleet.Failed, "is already stored without a password, but cannot log in: %s", s.Message).WithDefaultRepairCommand(s.RepairCommand)
+			return fleet.Resultf(fleet.Failed, "is already stored without a password, but cannot log in: %s", s.Message).
+				WithDefaultRepairCommand(s.RepairCommand)
 		}
 		return fleet.Resultf(fleet.Unchanged, "is already stored without a password, and uses only tokens")
 	}

@@ -109,8 +109,9 @@ func outcomeOfError(ctx context.Context, e Engine, name IntegrationRef, report f
 	return Rotation{Status: now, Outcome: NotRotated}, nil
 }
 
-// RotationOutcomeOf derives a rotation's outcome by comparing the current status with the status before the rotation. If the command had to wait for
-// the rotation, a higher credential version does not prove success, because a person may have ended the rotation by storing a password.
+// RotationOutcomeOf derives a rotation's outcome by comparing the current status with the status before the rotation. If the command had to
+// wait for the rotation, a higher credential version does not prove success, because a person may have ended the rotation by storing a
+// password.
 func RotationOutcomeOf(before, now estate.Status, waited bool) RotationOutcome {
 	switch {
 	case now.RotationPhase == account.PhaseUnresolved:

@@ -33,7 +33,10 @@ func checkAll(ctx context.Context, e oneshot.Engine, names []oneshot.Integration
 	for _, name := range names {
 		selected = append(selected, estate.Status{Mount: name.Mount, Name: name.Name})
 	}
-	return fleet.Check(ctx, e, selected, fleet.Runner{Limits: fleet.ConcurrencyLimits{MaxConcurrentTasks: 8, MaxConcurrentTasksPerPod: 8}, Progress: progress}.Run)
+	return fleet.Check(ctx, e, selected, fleet.Runner{
+		Limits:   fleet.ConcurrencyLimits{MaxConcurrentTasks: 8, MaxConcurrentTasksPerPod: 8},
+		Progress: progress,
+	}.Run)
 }
 
 func TestCheckLimitsConcurrencyAndKeepsOrder(t *testing.T) {

@@ -204,7 +204,11 @@ func FuzzNagios(f *testing.F) {
 	f.Add("a|b'=\n", "\x1b|", "'", "|\n|", -1, int64(-1))
 	f.Fuzz(func(t *testing.T, name, message, mount, fault string, left int, warning int64) {
 		s := estate.Status{Mount: mount, Name: name, Severity: account.SeverityWarning, Message: message, ExpiryDays: &left}
-		e := output.StatusView{Statuses: []estate.Status{s}, Mounts: []string{"a", "b"}, Faults: []output.FailedRequest{{Mount: mount, IntegrationName: name, Message: fault}}}
+		e := output.StatusView{
+			Statuses: []estate.Status{s},
+			Mounts:   []string{"a", "b"},
+			Faults:   []output.FailedRequest{{Mount: mount, IntegrationName: name, Message: fault}},
+		}
 		text := render(t, e, output.Nagios, output.Style{})
 		if !perfdata.MatchString(text) || strings.Count(text, "|") != 1 || strings.Count(text, "\n") != 3 {
 			t.Errorf("%q", text)

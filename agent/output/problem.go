@@ -39,7 +39,8 @@ func (e StatusView) troubledServiceNames(limit int) string {
 	return shortList(names, limit)
 }
 
-// affectedIntegrationsText returns the integration's name if p affects a single integration, and otherwise a phrase such as "3 integrations on HOST".
+// affectedIntegrationsText returns the integration's name if p affects a single integration, and otherwise a phrase such as "3 integrations
+// on HOST".
 func (e StatusView) affectedIntegrationsText(p estate.Problem) string {
 	if len(p) == 1 {
 		return e.names(p)
@@ -109,8 +110,9 @@ func (e StatusView) notes() []explanationLine {
 	}
 
 	if len(rotationOff) > 0 {
-		notes = append(notes, explanationLine{text: fmt.Sprintf("Scheduled rotation is off for %s: %s. Turn it on for each, once its applications read the password "+
-			"from this engine:", countText(len(rotationOff), "integration"), e.names(rotationOff))})
+		notes = append(notes, explanationLine{text: fmt.Sprintf(
+			"Scheduled rotation is off for %s: %s. Turn it on for each, once its applications read the password "+
+				"from this engine:", countText(len(rotationOff), "integration"), e.names(rotationOff))})
 		turnOn := shell.Mount(rotationOff[0].Mount).Patch("integrations/"+rotationOff[0].Name, "auto_rotate=true")
 		notes = append(notes, explanationLine{text: turnOn, command: true})
 	}
@@ -132,8 +134,8 @@ func (e StatusView) notes() []explanationLine {
 func (e StatusView) deadlineNotes() (notes []explanationLine) {
 	for _, d := range e.Deadlines {
 		if d.Urgent(e.Now) {
-			notes = append(notes, explanationLine{text: d.CountdownText(e.Now) + " In all, applications may still need " + countText(d.NeedsPasswordCount, "password") +
-				". The guide is docs/move-off-passwords.md."})
+			notes = append(notes, explanationLine{text: d.CountdownText(e.Now) + " In all, applications may still need " +
+				countText(d.NeedsPasswordCount, "password") + ". The guide is docs/move-off-passwords.md."})
 		}
 	}
 	return notes

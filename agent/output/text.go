@@ -57,7 +57,8 @@ func (e StatusView) table() table {
 			cells: []string{
 				e.label(s.Mount, s.Name), printableLine(string(s.State)), printableLine(string(s.Severity)),
 				expiryCell(s, e.Now), timeAgoText(s.LastSuccess, e.Now), timeUntilText(s.NextCheck, e.Now),
-				printableLine(string(s.Access)), printableLine(s.Username), rotationCell(s, e.Now), truncatedCellText(s.Owner), truncatedCellText(s.Description),
+				printableLine(string(s.Access)), printableLine(s.Username), rotationCell(s, e.Now),
+				truncatedCellText(s.Owner), truncatedCellText(s.Description),
 			},
 			colour: colourOf(s.Severity),
 		})

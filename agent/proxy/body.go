@@ -20,13 +20,13 @@ type body struct {
 	soap          *message.SOAP  // nil if the body is not SOAP
 	coding        message.Coding // set only for a SOAP message
 
-	mappedBuffer        []byte            // the memory from allocate that backs head; nil unless the buffer is large
+	mappedBuffer        []byte            // the memory from allocateOffHeap that backs head; nil unless the buffer is large
 	reserved            memoryReservation // the memory reserved for head
 	replay              *replay           // takes over head when the request is first sent; nil for a small body
 	decompressionFailed atomic.Bool
 }
 
-// bufferAndFindLogins buffers the beginning of the body. If the body is SOAP, read also finds the user names and passwords in it.
+// bufferAndFindLogins buffers the beginning of the body. If the body is SOAP, it also finds the user names and passwords in it.
 func (b *body) bufferAndFindLogins(ctx context.Context, t *queueTicket, service message.NormalizedPath, header http.Header) error {
 	b.fullyBuffered = b.upload.length == 0
 	if b.fullyBuffered {
@@ -53,7 +53,7 @@ func (b *body) bufferAndFindLogins(ctx context.Context, t *queueTicket, service 
 	return errTooLarge
 }
 
-// inspectInTurn calls inspect once no other body of the class is being inspected.
+// inspectInTurn calls parseSOAPLogins once no other body of the class is being inspected.
 func (b *body) inspectInTurn(ctx context.Context, t *queueTicket, class bufferClass, service message.NormalizedPath, header http.Header) error {
 	if err := t.acquire(ctx, class.inspecting, 1); err != nil {
 		return err
@@ -62,7 +62,7 @@ func (b *body) inspectInTurn(ctx context.Context, t *queueTicket, class bufferCl
 	return b.parseSOAPLogins(service, header, class.maxBytesPerBuffer)
 }
 
-// fill reads until head has the whole body, or more than class.limit bytes.
+// fill reads until head has the whole body, or more than class.maxBytesPerBuffer bytes.
 func (b *body) fill(ctx context.Context, t *queueTicket, class bufferClass) error {
 	for !b.fullyBuffered && len(b.head) <= class.maxBytesPerBuffer && ctx.Err() == nil {
 		if len(b.head) == cap(b.head) {
@@ -132,7 +132,7 @@ func (b *body) close() {
 	b.releaseBuffers()
 }
 
-// parseSOAPLogins decompresses up to limit bytes of the buffered body. If the body is SOAP, inspect stores its logins in b.soap.
+// parseSOAPLogins decompresses up to limit bytes of the buffered body. If the body is SOAP, it stores its logins in b.soap.
 func (b *body) parseSOAPLogins(service message.NormalizedPath, header http.Header, limit int) error {
 	coding, known := message.CodingOf(header)
 	if !known {
@@ -198,7 +198,7 @@ func decode(coding message.Coding, raw []byte, limit int) ([]byte, error) {
 	return io.ReadAll(io.LimitReader(r, int64(limit)+1))
 }
 
-// rewind returns the original body from its start, and its length or -1. Unless the body is small, the reader is an *attempt. It returns
+// rewind returns the original body from its start, and its length or -1. Unless the body is small, the reader is a *replayReader. It returns
 // errRefused if an earlier attempt sent bytes that were not kept.
 func (b *body) rewind(m *memoryLimiter) (io.Reader, int64, error) {
 	if b.replay == nil && b.reserved.size == 0 {
@@ -249,8 +249,8 @@ func (b *body) edit(original io.Reader, length int64, login message.Login) (io.R
 	return bytes.NewReader(head), int64(len(head)), err
 }
 
-// flagDecompressErrors wraps the decompressor r so that a read error sets b.damaged. Without that flag, a corrupt body would be reported as
-// a broken connection.
+// flagDecompressErrors wraps the decompressor r so that a read error sets b.decompressionFailed. Without that flag, a corrupt body would be
+// reported as a broken connection.
 func (b *body) flagDecompressErrors(r io.Reader) io.Reader {
 	if b.coding == "" {
 		return r

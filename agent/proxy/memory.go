@@ -50,7 +50,7 @@ type memoryLimiter struct {
 type bufferClass struct {
 	maxBytesPerBuffer int
 	fallbackMemory    *semaphore.Weighted
-	inspecting        *semaphore.Weighted // lets one body be inspected at a time, since that may take several times limit bytes
+	inspecting        *semaphore.Weighted // lets one body be inspected at a time, since that may take several times maxBytesPerBuffer
 }
 
 func newMemoryLimiter() *memoryLimiter {
@@ -116,7 +116,7 @@ func (m *memoryLimiter) reclaimSentBodies() (done func()) {
 type memoryReservation struct {
 	from      *semaphore.Weighted
 	size      int
-	freePages func() // not nil if the buffer comes from allocate
+	freePages func() // not nil if the buffer comes from allocateOffHeap
 }
 
 // grow enlarges r to size bytes of shared memory. If that much is not free, even after reclaiming sent bodies, grow waits for final bytes
@@ -165,7 +165,7 @@ func (r *memoryReservation) shrink(size int) {
 	}
 }
 
-// free releases the whole reservation and any pages from allocate. The buffer must not be used afterwards.
+// free releases the whole reservation and any pages from allocateOffHeap. The buffer must not be used afterwards.
 func (r *memoryReservation) free() {
 	if r.freePages != nil {
 		r.freePages()

@@ -23,8 +23,8 @@ const (
 	slowWait = 2 * time.Second
 )
 
-// A requestSendQueue limits how many requests wait to be sent, how long they wait, and how much memory they use. Package client decides which request
-// is sent next.
+// A requestSendQueue limits how many requests wait to be sent, how long they wait, and how much memory they use. Package client decides
+// which request is sent next.
 type requestSendQueue struct {
 	log              hclog.Logger
 	warningLimiter   rate.Sometimes
@@ -117,7 +117,7 @@ func (t *queueTicket) acquire(ctx context.Context, s *semaphore.Weighted, n int)
 	return s.Acquire(ctx, int64(n))
 }
 
-// markReadyToSend records that enough of the body is buffered to send the request. From then until leave is called, all time counts towards
+// markReadyToSend records that enough of the body is buffered to send the request. From then until leaveQueue is called, all time counts towards
 // maxWait.
 func (t *queueTicket) markReadyToSend() {
 	t.readyToSend = true

@@ -245,8 +245,8 @@ func (t *sessionTable) clear() {
 	}
 }
 
-// remove deletes s and its keys, except keys that a newer session has taken over. The caller must hold t.mu, as must callers of link and
-// unlink.
+// remove deletes s and its keys, except keys that a newer session has taken over. The caller must hold t.mu, as must callers of
+// addToGroupList and removeFromGroupList.
 func (t *sessionTable) remove(s *applicationSession) {
 	t.removeFromGroupList(s)
 	for _, key := range s.keys {

@@ -63,7 +63,7 @@ func NewTransport(roots *x509.CertPool) *http.Transport {
 	}
 }
 
-// A bodyAddingTransport is the last RoundTripper before the network. Package client has already set the Authorization header. The upstream
+// A bodyAddingTransport is the last RoundTripper before the network. Package client has already set the Authorization header. This one
 // adds the request body, and edits any SOAP login in the body to match that header.
 type bodyAddingTransport struct{ transport *http.Transport }
 

@@ -36,7 +36,7 @@ func Splice(r io.Reader, edits []Edit) io.Reader {
 	return io.MultiReader(append(parts, r)...)
 }
 
-// skipReader is a reader that skips n bytes of r and returns no data.
+// A skipReader skips n bytes of r and returns no data.
 type skipReader struct {
 	r io.Reader
 	n int64
@@ -47,7 +47,7 @@ func (d skipReader) Read([]byte) (int, error) {
 	return 0, cmp.Or(err, io.EOF)
 }
 
-// A transformReader is a reader that transforms src by passing each piece to write.
+// A transformReader is a reader that transforms src by passing each piece to transformPiece.
 type transformReader struct {
 	src io.Reader
 	// transformPiece transforms one piece and appends the result to f.out. Its second argument is true for the final piece.

@@ -338,7 +338,9 @@ func (in *soapInspector) inspectOperation(e *xmlElement) error {
 
 // readParameters returns the children of the operation e that carry a login, by field, and records those that carry a session. It also
 // returns the child named username, if any, because a few operations have that instead of userID.
-func (in *soapInspector) readParameters(e *xmlElement, parameters map[string]loginField) (found map[loginField][]*xmlElement, fallbackUser *xmlElement, err error) {
+func (in *soapInspector) readParameters(
+	e *xmlElement, parameters map[string]loginField,
+) (found map[loginField][]*xmlElement, fallbackUser *xmlElement, err error) {
 	found = map[loginField][]*xmlElement{}
 	err = in.doc.children(e, func(child *xmlElement) error {
 		name := strings.ToLower(child.Name.Local)

@@ -23,7 +23,7 @@ import (
 // maxDepth is the deepest nesting of XML or JSON that is read.
 const maxDepth = 1000
 
-// A xmlDocument is XML in any character set, with a tokenizer over its UTF-8 form.
+// An xmlDocument is XML in any character set, with a tokenizer over its UTF-8 form.
 type xmlDocument struct {
 	raw              []byte
 	charset          encoding.Encoding // nil for UTF-8
@@ -121,7 +121,7 @@ func (d *xmlDocument) next() (xml.Token, int, error) {
 	return token, from, err
 }
 
-// A xmlElement is an XML element with the offsets in document.text of its start tag, content and end. The end is 0 until it is read.
+// An xmlElement is an XML element with the offsets in xmlDocument.text of its start tag, content and end. The end is 0 until it is read.
 type xmlElement struct {
 	xml.StartElement
 	startOffset, contentOffset, endOffset int
