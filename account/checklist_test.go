@@ -39,13 +39,17 @@ func TestChecklistOf(t *testing.T) {
 		"the address has no Oracle API": {[]accounttest.Change{accounttest.WithFailures(1, account.ReasonNoOracleAPI)}, "+++++-"},
 		"the pod is down":               {[]accounttest.Change{accounttest.WithFailures(9, account.ReasonTimeout)}, "++++++"},
 		"refused, and locked":           {[]accounttest.Change{accounttest.WithRefusals(1), accounttest.WithView(accounttest.LockedView())}, "-??-??"},
-		"refused, and inactive": {[]accounttest.Change{accounttest.WithRefusals(1),
-			accounttest.WithView(accounttest.Uncounted(oracle.No))}, "-??-??"},
+		"refused, and inactive": {[]accounttest.Change{
+			accounttest.WithRefusals(1),
+			accounttest.WithView(accounttest.Uncounted(oracle.No)),
+		}, "-??-??"},
 		"refused, and expired":          {[]accounttest.Change{accounttest.WithRefusals(1), accounttest.WithView(accounttest.ExpiredView)}, "-??-??"},
 		"refused, and no such user":     {[]accounttest.Change{accounttest.WithRefusals(1), accounttest.WithView(accounttest.NoUserView)}, "-??-??"},
 		"refused, and nothing is wrong": {[]accounttest.Change{accounttest.WithRefusals(1), accounttest.WithView(accounttest.Counted(1))}, "+??-??"},
-		"refused, whether locked: not known": {[]accounttest.Change{accounttest.WithRefusals(1),
-			accounttest.WithView(accounttest.Uncounted(oracle.Yes))}, "???-??"},
+		"refused, whether locked: not known": {[]accounttest.Change{
+			accounttest.WithRefusals(1),
+			accounttest.WithView(accounttest.Uncounted(oracle.Yes)),
+		}, "???-??"},
 		"logs in, and expired":       {[]accounttest.Change{accounttest.WithView(accounttest.ExpiredView)}, "-+++++"},
 		"never verified, and active": {[]accounttest.Change{never, accounttest.WithView(accounttest.Counted(0))}, "+?????"},
 		"never verified, and the usual role": {

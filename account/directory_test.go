@@ -101,10 +101,14 @@ func TestHealthAfter(t *testing.T) {
 	later := accounttest.Start.Add(time.Minute)
 	noUser := oracle.LookupResult{Login: oracle.LoginAccepted, Answer: oracle.Answer{Outcome: oracle.NoRows, Delivery: oracle.Answered, HTTPStatus: 200}}
 
-	down := oracle.LookupResult{Login: oracle.LoginUnproved,
-		Answer: oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.NotSent, Detail: "no such host"}}
-	rejected := account.DirectoryHealth{LoginRevision: 1, State: account.DirectoryRejected,
-		Since: accounttest.Start, LastSuccess: accounttest.Start, Detail: "HTTP 401"}
+	down := oracle.LookupResult{
+		Login:  oracle.LoginUnproved,
+		Answer: oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.NotSent, Detail: "no such host"},
+	}
+	rejected := account.DirectoryHealth{
+		LoginRevision: 1, State: account.DirectoryRejected,
+		Since: accounttest.Start, LastSuccess: accounttest.Start, Detail: "HTTP 401",
+	}
 	tests := map[string]struct {
 		before account.DirectoryHealth
 		answer oracle.LookupResult

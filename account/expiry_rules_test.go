@@ -28,16 +28,20 @@ func TestExpiryAndLockRules(t *testing.T) {
 		"a life shorter than the policy warns": {oracle.PasswordAndLockRules{MaxAge: days(10)}, oracle.No, 10, 5, nil, 10, 5, true},
 		"a shorter warning":                    {oracle.PasswordAndLockRules{ExpiryWarningPeriod: days(7)}, oracle.NotKnown, 90, 14, nil, 90, 76, false},
 		"a longer warning":                     {oracle.PasswordAndLockRules{ExpiryWarningPeriod: days(30)}, oracle.NotKnown, 90, 30, nil, 90, 60, false},
-		"a warning longer than the life": {oracle.PasswordAndLockRules{MaxAge: days(40), ExpiryWarningPeriod: days(50)},
-			oracle.No, 40, 20, nil, 40, 20, true},
+		"a warning longer than the life": {
+			oracle.PasswordAndLockRules{MaxAge: days(40), ExpiryWarningPeriod: days(50)},
+			oracle.No, 40, 20, nil, 40, 20, true,
+		},
 		"a policy without rules": {oracle.PasswordAndLockRules{WasReadButEmpty: true}, oracle.No, 90, 14, nil, 90, 76, false},
 		"no warning":             {oracle.PasswordAndLockRules{ExpiryWarningPeriod: days(0)}, oracle.NotKnown, 90, 14, nil, 90, 76, false},
 		"never expires":          {oracle.PasswordAndLockRules{MaxAge: days(0)}, oracle.NotKnown, 0, 14, nil, 0, 0, true},
 		"this one cannot":        {oracle.PasswordAndLockRules{MaxAge: days(30)}, oracle.Yes, 0, 14, nil, 0, 0, true},
 		"a threshold":            {oracle.PasswordAndLockRules{LockAfter: new(3)}, oracle.NotKnown, 90, 14, new(3), 90, 76, false},
 		"never locks":            {oracle.PasswordAndLockRules{LockAfter: new(0)}, oracle.NotKnown, 90, 14, new(0), 90, 76, false},
-		"everything is shown": {oracle.PasswordAndLockRules{MaxAge: days(60), ExpiryWarningPeriod: days(10), LockAfter: new(5)},
-			oracle.No, 60, 14, new(5), 60, 46, true},
+		"everything is shown": {
+			oracle.PasswordAndLockRules{MaxAge: days(60), ExpiryWarningPeriod: days(10), LockAfter: new(5)},
+			oracle.No, 60, 14, new(5), 60, 46, true,
+		},
 	}
 
 	for name, tt := range tests {

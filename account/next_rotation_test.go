@@ -183,8 +183,10 @@ func TestNextRotationBeforeExpiry(t *testing.T) {
 
 	// lives returns the basis for a password that was set the given time before Start and has the given lifetime.
 	lives := func(before, life time.Duration) account.RotationBasis {
-		return account.RotationBasis{PasswordCurrentSince: accounttest.Start, PasswordSetAt: accounttest.Start.Add(-before),
-			Expiry: accounttest.Start.Add(life - before)}
+		return account.RotationBasis{
+			PasswordCurrentSince: accounttest.Start, PasswordSetAt: accounttest.Start.Add(-before),
+			Expiry: accounttest.Start.Add(life - before),
+		}
 	}
 	ofRotation := func(b account.RotationBasis) account.RotationBasis {
 		b.MadeCurrentByRotation = true
@@ -206,8 +208,10 @@ func TestNextRotationBeforeExpiry(t *testing.T) {
 	tests := map[string]rotationCase{
 		"a password that expires": early(rotationCase{policy: before, basis: lives(0, 90*day), now: accounttest.Start},
 			accounttest.Start.Add(76*day), fortnight),
-		"a password that never does": {policy: before,
-			basis: account.RotationBasis{PasswordCurrentSince: accounttest.Start, PasswordSetAt: accounttest.Start}, now: accounttest.Start},
+		"a password that never does": {
+			policy: before,
+			basis:  account.RotationBasis{PasswordCurrentSince: accounttest.Start, PasswordSetAt: accounttest.Start}, now: accounttest.Start,
+		},
 		"a password whose age nobody knows": early(rotationCase{
 			policy: before, basis: account.RotationBasis{PasswordCurrentSince: accounttest.Start, Expiry: accounttest.Start.Add(90 * day)},
 			now: accounttest.Start,

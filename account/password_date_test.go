@@ -44,12 +44,16 @@ func TestDateOfAPassword(t *testing.T) {
 		"a new password with its date": {request{RelationToStored: next, Stored: stated(88), StatedSetAt: ago(2)}, stated(2), account.NoRemark},
 		"a new password, the old date": {request{RelationToStored: next, Stored: stated(88), StatedSetAt: ago(88)}, assumed(0), account.StaleIgnored},
 		"the same write again":         {request{Stored: assumed(1), PreviousSetAt: ago(88), StatedSetAt: ago(88)}, assumed(1), account.StaleIgnored},
-		"and with the next password": {request{RelationToStored: next, Stored: assumed(80), PreviousSetAt: ago(170), StatedSetAt: ago(250)},
-			assumed(0), account.StaleIgnored},
+		"and with the next password": {
+			request{RelationToStored: next, Stored: assumed(80), PreviousSetAt: ago(170), StatedSetAt: ago(250)},
+			assumed(0), account.StaleIgnored,
+		},
 		"a playbook after a repair": {request{Stored: stated(1), PreviousSetAt: ago(10), StatedSetAt: ago(70)}, stated(1), account.StaleIgnored},
 		"a refresh, in one request": {request{RelationToStored: next, Stored: stated(10), StatedSetAt: ago(84)}, stated(84), account.BeforePrevious},
-		"a refresh, with only the date": {request{Stored: assumed(0), PreviousSetAt: ago(10), StatedSetAt: ago(84), OnlyDate: true},
-			stated(84), account.BeforePrevious},
+		"a refresh, with only the date": {
+			request{Stored: assumed(0), PreviousSetAt: ago(10), StatedSetAt: ago(84), OnlyDate: true},
+			stated(84), account.BeforePrevious,
+		},
 		"a corrected password": {request{RelationToStored: corrected, Stored: stated(85), StatedSetAt: ago(85)}, stated(85), account.NoRemark},
 		"a corrected address":  {request{AccountChanged: true, Stored: stated(85), StatedSetAt: ago(85)}, stated(85), account.NoRemark},
 		"another account":      {request{AccountChanged: true, Stored: stated(85)}, assumed(0), account.AgeAssumed},
@@ -57,10 +61,14 @@ func TestDateOfAPassword(t *testing.T) {
 			request{RelationToStored: next, AccountChanged: true, Stored: rotated, PreviousSetAt: ago(40), StatedSetAt: ago(50)}, stated(50), account.NoRemark,
 		},
 		"another account, a read date": {request{AccountChanged: true, Stored: rotated, StatedSetAt: ago(10)}, assumed(0), account.StaleIgnored},
-		"back from a typo": {request{RelationToStored: corrected, Stored: assumed(0), PreviousSetAt: ago(85), RecalledDate: ago(85)},
-			assumed(85), account.NoRemark},
-		"back from a typo, with a date": {request{RelationToStored: corrected, PreviousSetAt: ago(85), RecalledDate: ago(85), StatedSetAt: ago(85)},
-			stated(85), account.NoRemark},
+		"back from a typo": {
+			request{RelationToStored: corrected, Stored: assumed(0), PreviousSetAt: ago(85), RecalledDate: ago(85)},
+			assumed(85), account.NoRemark,
+		},
+		"back from a typo, with a date": {
+			request{RelationToStored: corrected, PreviousSetAt: ago(85), RecalledDate: ago(85), StatedSetAt: ago(85)},
+			stated(85), account.NoRemark,
+		},
 	} {
 		if got, remark := row.request.Date(now); got != row.want || remark != row.remark {
 			t.Errorf("%s: got %v with the remark %d, want %v with %d", name, got, remark, row.want, row.remark)

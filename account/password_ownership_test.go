@@ -37,7 +37,7 @@ func TestOracleHasStoredPassword(t *testing.T) {
 		s.Ledger.AcceptedPassword, s.Ledger.AcceptedPasswordSetAt = test.loggedIn, test.then
 		status := oracle.UserStatus{Found: oracle.Yes, PasswordSetAt: test.now, Expired: test.expired}
 		if got := s.OracleHasStoredPassword(status, stored, s.Record.LastCheck.Add(test.unchecked)); got != test.want {
-			t.Errorf("%s: OwnsPassword = %v, want %v", name, got, test.want)
+			t.Errorf("%s: OracleHasStoredPassword = %v, want %v", name, got, test.want)
 		}
 	}
 }

@@ -273,7 +273,7 @@ func TestPolicyWithoutRotationFieldsRotatesNothing(t *testing.T) {
 		t.Errorf("PasswordLength = %d, want 24", p.PasswordLength)
 	}
 	if key := p.RotationScheduleKey(); key != "" {
-		t.Errorf("RotationKey() = %q, want none", key)
+		t.Errorf("RotationScheduleKey() = %q, want none", key)
 	}
 	if p.CheckPeriod != 2*time.Hour {
 		t.Errorf("CheckPeriod = %v, want 2h", p.CheckPeriod)

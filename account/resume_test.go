@@ -118,7 +118,7 @@ func TestRotationResumesAt(t *testing.T) {
 			want = time.Time{}
 		}
 		if got := s.RotationResumesAt(now); !got.Equal(want) {
-			t.Errorf("%s: ResumeAt = %v, want %v", name, got, want)
+			t.Errorf("%s: RotationResumesAt = %v, want %v", name, got, want)
 		}
 
 		if r.Phase == account.PhaseIdle {
@@ -128,7 +128,7 @@ func TestRotationResumesAt(t *testing.T) {
 			t.Errorf("%s: Due = %s, %v, want a rotation at %v", name, action, got, want)
 		}
 		if got := s.DirectoryRotationDueAt(now); !got.Equal(want) {
-			t.Errorf("%s: DirectoryDue = %v, want %v", name, got, want)
+			t.Errorf("%s: DirectoryRotationDueAt = %v, want %v", name, got, want)
 		}
 
 		accounttest.WithPause(3 * day)(&s)
@@ -158,12 +158,12 @@ func TestResumeAtUsesStandbyLedger(t *testing.T) {
 		return s
 	}
 	if got := pair(account.PhaseUnresolved, accounttest.HeldTwice, lockout.Ledger{}).RotationResumesAt(now); !got.Equal(begun) {
-		t.Errorf("current account held: ResumeAt = %v, want %v", got, begun)
+		t.Errorf("current account held: RotationResumesAt = %v, want %v", got, begun)
 	}
 
 	s := pair(account.PhaseUnresolved, lockout.Ledger{}, accounttest.HeldTwice)
 	if got := s.RotationResumesAt(now); !got.IsZero() {
-		t.Errorf("standby held: ResumeAt = %v, want zero", got)
+		t.Errorf("standby held: RotationResumesAt = %v, want zero", got)
 	}
 	if action, got := s.NextSweepAction(now); action != account.ActionCheck || !got.Equal(s.Record.NextCheckSlot) {
 		t.Errorf("standby held: Due = %s, %v, want a check at %v", action, got, s.Record.NextCheckSlot)

@@ -24,12 +24,18 @@ func TestPeriodRotatesAnOlderPasswordBeforeItExpires(t *testing.T) {
 		"with rotate_before_expiry":     {basis: account.RotationBasis{Expiry: day(25)}, lead: account.Day, from: 23, to: 24},
 		"an older standby":              {basis: account.RotationBasis{Expiry: day(25), StandbyExpiry: day(10)}, from: 6, to: 7},
 		"an expired standby":            {basis: account.RotationBasis{Expiry: day(25), StandbyExpiry: day(-1)}, from: 21, to: 22},
-		"the engine's own standby": {basis: account.RotationBasis{PasswordGenerated: true, StandbyExpiry: day(10), StandbyPasswordGenerated: true},
-			from: 54, to: 60},
-		"a standby that was just in use": {basis: account.RotationBasis{PasswordGenerated: true, MadeCurrentByRotation: true, StandbyExpiry: day(4)},
-			from: 2, to: 2},
-		"a standby that has weeks to live": {basis: account.RotationBasis{PasswordGenerated: true, MadeCurrentByRotation: true, StandbyExpiry: day(25)},
-			from: 21, to: 22},
+		"the engine's own standby": {
+			basis: account.RotationBasis{PasswordGenerated: true, StandbyExpiry: day(10), StandbyPasswordGenerated: true},
+			from:  54, to: 60,
+		},
+		"a standby that was just in use": {
+			basis: account.RotationBasis{PasswordGenerated: true, MadeCurrentByRotation: true, StandbyExpiry: day(4)},
+			from:  2, to: 2,
+		},
+		"a standby that has weeks to live": {
+			basis: account.RotationBasis{PasswordGenerated: true, MadeCurrentByRotation: true, StandbyExpiry: day(25)},
+			from:  21, to: 22,
+		},
 	} {
 		policy := account.Policy{RotationPeriod: 60 * account.Day, RotateBeforeExpiry: test.lead}
 		basis := test.basis

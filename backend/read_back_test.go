@@ -53,7 +53,7 @@ func TestEveryFieldOfIntegrationIsReadBack(t *testing.T) {
 	assertReadBack(t, entryKind{
 		path:       "integrations/gl",
 		statusPath: "status/gl",
-		readable:   "readableIntegration",
+		readable:   "integrationResponseData",
 		create: func(t *testing.T) *mounttest.Mount {
 			t.Helper()
 			m := newMountWithServices(t)
@@ -122,7 +122,7 @@ func TestEveryFieldOfDirectoryIsReadBack(t *testing.T) {
 		t.Parallel()
 		assertReadBack(t, entryKind{
 			path:     "directories/fusion",
-			readable: "readableDirectory",
+			readable: "directoryResponseData",
 			create:   newMountWithServices,
 			samples: func(m *mounttest.Mount) fieldSamples {
 				samples := serviceSamples(m)
@@ -142,7 +142,7 @@ func TestEveryFieldOfDirectoryIsReadBack(t *testing.T) {
 		t.Parallel()
 		assertReadBack(t, entryKind{
 			path:     "directories/domain",
-			readable: "readableDirectory",
+			readable: "directoryResponseData",
 			create:   newMountWithServices,
 			samples: func(m *mounttest.Mount) fieldSamples {
 				samples := serviceSamples(m)
@@ -162,7 +162,7 @@ func TestEveryFieldOfSignerIsReadBack(t *testing.T) {
 	t.Parallel()
 	assertReadBack(t, entryKind{
 		path:     "signers/fin",
-		readable: "readableSigner",
+		readable: "signerResponseData",
 		create:   newMountWithServices,
 		samples: func(m *mounttest.Mount) fieldSamples {
 			samples := serviceSamples(m)
@@ -287,7 +287,7 @@ func assertFieldReadBack(m *mounttest.Mount, kind entryKind, name string, sample
 	// The read itself fails if the status shows a field that its schema, statusSchema, lacks.
 	shownInStatus := shows(kind.statusPath)
 	if statusHasText(m, kind.statusPath, name) && !shownInStatus {
-		t.Errorf("%s has %s in its schema, but does not show %v: add it to addLabels", kind.statusPath, name, sample.read)
+		t.Errorf("%s has %s in its schema, but does not show %v: add it to addDescriptiveFields", kind.statusPath, name, sample.read)
 	}
 }
 

@@ -22,7 +22,7 @@ func TestParseTokenURL(t *testing.T) {
 		"/oauth2/v1/token":                         "",
 	} {
 		if got, err := oracle.ParseDomainURL(text); got != want || (err == nil) != (want != "") {
-			t.Errorf("ParseTokenURL(%q) = %q, %v; want %q", text, got, err, want)
+			t.Errorf("ParseDomainURL(%q) = %q, %v; want %q", text, got, err, want)
 		}
 	}
 }

@@ -185,11 +185,13 @@ func TestDomainPolicies(t *testing.T) {
 		"not there":              {inForce, nil, oracle.PasswordAndLockRules{}, policyID},
 		"with another status": {
 			inForce, body(400, "application/json", `{"id":"`+policyID+`","passwordExpiresAfter":120}`),
-			oracle.PasswordAndLockRules{}, policyID,
+			oracle.PasswordAndLockRules{},
+			policyID,
 		},
 		"a page": {
 			inForce, body(200, "text/html", `{"id":"`+policyID+`","passwordExpiresAfter":120}`),
-			oracle.PasswordAndLockRules{}, policyID,
+			oracle.PasswordAndLockRules{},
+			policyID,
 		},
 		"too much": {
 			inForce, policy(`,"passwordExpiresAfter":120,"x":"` + strings.Repeat("x", oracle.MaxAnswer) + `"`),

@@ -42,7 +42,8 @@ func TestWithFutureTimesClamped(t *testing.T) {
 			lockout.Decision{ChargeTo: lockout.ByEngine, PingFirst: true},
 		},
 		"an unlock: the wait starts again": {
-			lockout.Ledger{UnblockedAt: ahead}, lockout.ByEngine,
+			lockout.Ledger{UnblockedAt: ahead},
+			lockout.ByEngine,
 			lockout.Decision{Denial: lockout.DenyUnlockedWaiting, Until: accounttest.Start.Add(time.Hour)},
 		},
 		"a difference of five minutes is trusted": {

@@ -157,7 +157,8 @@ func TestAllowAfterLockExpires(t *testing.T) {
 		"login refused":      {refused, 300 * time.Hour, locked, locked},
 		"login unanswered": {
 			unanswered, 3 * time.Hour,
-			lockout.Decision{ChargeTo: lockout.ByEngine, PingFirst: true}, lockout.Decision{ChargeTo: lockout.ByOperator, PingFirst: true},
+			lockout.Decision{ChargeTo: lockout.ByEngine, PingFirst: true},
+			lockout.Decision{ChargeTo: lockout.ByOperator, PingFirst: true},
 		},
 		"unknown duration":        {unreadable, longest - 1, lockout.Decision{Denial: lockout.DenyUnlockedWaiting, Until: at(longest)}, operator},
 		"unknown duration, later": {unreadable, longest, engine, operator},

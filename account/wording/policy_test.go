@@ -34,7 +34,7 @@ func TestUnreadDomainPolicyWarning(t *testing.T) {
 			see(&s)
 		}
 		if got := wording.UnreadDomainPolicyWarning(s); strings.Contains(got, "password policy") != test.want {
-			t.Errorf("%s: PolicyWarning = %q, want a warning: %v", name, got, test.want)
+			t.Errorf("%s: UnreadDomainPolicyWarning = %q, want a warning: %v", name, got, test.want)
 		}
 	}
 }

@@ -46,10 +46,10 @@ func TestFailedRotationIsRecognizedWithAndWithoutCode(t *testing.T) {
 					t.Errorf("Throttled of %q is false, want true", fault.Text)
 				}
 				if !fault.IsRotationFailureIn(after) {
-					t.Errorf("RecordedIn is false for %q and last_rotation_error %q, want true", fault.Text, after.RotationError)
+					t.Errorf("IsRotationFailureIn is false for %q and last_rotation_error %q, want true", fault.Text, after.RotationError)
 				}
 				if fault.IsRotationFailureIn(before) {
-					t.Error("RecordedIn is true for the status before the rotation, want false")
+					t.Error("IsRotationFailureIn is true for the status before the rotation, want false")
 				}
 			})
 		})

@@ -41,7 +41,7 @@ func TestInventoryCountsEventsOfPeriod(t *testing.T) {
 		t.Errorf("RoleChanges = %v, want 1", u.RoleChanges)
 	}
 	if u.OldestPasswordDays != 80 {
-		t.Errorf("OldestDays = %v, want 80", u.OldestPasswordDays)
+		t.Errorf("OldestPasswordDays = %v, want 80", u.OldestPasswordDays)
 	}
 }
 

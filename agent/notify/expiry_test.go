@@ -126,7 +126,7 @@ func TestMaximumAgeIsNotCalledAnExpiry(t *testing.T) {
 				t.Errorf("%d passwords: title of %s = %q, want it to name the maximum age", n, m.ID, m.Title)
 			}
 			if m.Expiry != nil && !m.HideExpiry {
-				t.Errorf("%d passwords: %s has an expiry and ExpiryMisleads = false, want true", n, m.ID)
+				t.Errorf("%d passwords: %s has an expiry and HideExpiry = false, want true", n, m.ID)
 			}
 		}
 	}

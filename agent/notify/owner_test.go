@@ -53,7 +53,7 @@ func TestMessageHasEveryInfoField(t *testing.T) {
 	m := newRestartingPlanner(t, defaultReceiver())(1, 0, status)[0]
 	for field, value := range reflect.ValueOf(m.IntegrationInfo).Fields() {
 		if want := "value of " + field.Name; value.String() != want {
-			t.Errorf("IntegrationInfo.%s is %q, want %q: copy it in aboutOf", field.Name, value, want)
+			t.Errorf("IntegrationInfo.%s is %q, want %q: copy it in integrationInfoOf", field.Name, value, want)
 		}
 	}
 }

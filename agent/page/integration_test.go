@@ -253,7 +253,7 @@ func TestPageShowsEachTextThatLineSharesWithStatus(t *testing.T) {
 	body := f.get(t, "/integrations/oracle-financials/gl-prod").Body.String()
 	for name, value := range want {
 		if !strings.Contains(body, value) {
-			t.Errorf("the page lacks %s, want %q: copy it in lineOf, and show it in templates/integration.html", name, value)
+			t.Errorf("the page lacks %s, want %q: copy it in integrationLineOf, and show it in templates/integration.html", name, value)
 		}
 	}
 }

@@ -130,8 +130,10 @@ func TestGuardOf(t *testing.T) {
 		"timed hold":            {estate.Status{Held: true, HeldUntil: &later, RefusedLogins: 1}, holdLabel, "1 failed login", toneQuiet},
 		"a hold that is over":   {estate.Status{Held: true, HeldUntil: &past, RefusedLogins: 1}, "1 failed login", "", toneWarning},
 		"an end without a hold": {estate.Status{HeldUntil: &later}, "", "", toneQuiet},
-		"other clients failed": {estate.Status{ForeignFailedLogins: &two, AttemptsBeforeLockout: &two},
-			"2 failed from other clients", "2 left before lockout", toneWarning},
+		"other clients failed": {
+			estate.Status{ForeignFailedLogins: &two, AttemptsBeforeLockout: &two},
+			"2 failed from other clients", "2 left before lockout", toneWarning,
+		},
 		"hold over, no failures": {estate.Status{Held: true, HeldUntil: &past}, "", "", toneQuiet},
 	} {
 		t.Run(name, func(t *testing.T) {

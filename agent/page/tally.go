@@ -79,8 +79,10 @@ func integrationCountLinksOf(all []statusRow, q query) []integrationCountLink {
 			}
 		}
 		if n > 0 {
-			tallies = append(tallies, integrationCountLink{formatInt(n), kind.text,
-				query{SearchText: kind.keyword, Size: q.Size, Refresh: q.Refresh}.topOfPageLink()})
+			tallies = append(tallies, integrationCountLink{
+				formatInt(n), kind.text,
+				query{SearchText: kind.keyword, Size: q.Size, Refresh: q.Refresh}.topOfPageLink(),
+			})
 		}
 	}
 

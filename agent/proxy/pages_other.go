@@ -2,5 +2,5 @@
 
 package proxy
 
-// allocate returns n bytes from Go's heap.
-func allocate(n int) (pages []byte, free func()) { return make([]byte, n), func() {} }
+// allocateOffHeap returns n bytes from Go's heap.
+func allocateOffHeap(n int) (pages []byte, free func()) { return make([]byte, n), func() {} }
