@@ -60,7 +60,8 @@ const (
 func (r PasswordDateInput) Date(now time.Time) (PasswordDate, DateRemark) {
 	stated := PasswordDate{SetAt: r.StatedSetAt, Source: DateFromOperator}
 	repeated := sameSecond(r.StatedSetAt, r.Stored.SetAt)
-	// A stated date that repeats the stored date is still valid if the request only corrects a mistyped password, user or address.
+	// The stored date stays valid if the request only corrects a mistake, and brings no newly set password. If the correction changes
+	// the user or address, only a date that an operator gave stays valid.
 	stillHolds := r.RelationToStored != NextPassword && (!r.AccountChanged || r.Stored.Source == DateFromOperator)
 	predatesStored := r.StatedSetAt.Before(r.Stored.SetAt)
 	replacesStored := r.RelationToStored == NextPassword && !r.AccountChanged

@@ -163,7 +163,7 @@ func passwordRules() []rule {
 		observedProblem,      // yields account_locked, inactive, password_must_change or password_expired, in that order; all critical
 		loginRefused,         // yields unlocked_waiting, a known cause of a 401, or login_refused, in that order; all critical
 		unverifiedRotation,   // rotation_unsettled is critical; rotation_unverified is a warning unless applications cannot log in
-		podUnreachable,       // yields host_not_allowed, a warning, or a critical reason such as login_unanswered or timeout
+		podUnreachable,       // host_not_allowed is a warning; its other reasons, such as login_unanswered and timeout, are critical
 		moduleForbidden,      // all_modules_forbidden is critical; module_forbidden is a warning
 		moduleMissing,        // yields module_not_found, a warning
 		moduleError,          // yields module_error, a warning

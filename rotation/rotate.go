@@ -315,7 +315,8 @@ func (r *Rotator) recordLostAnswer(ctx context.Context, cred account.Credential,
 	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
 
-	// The directory's last report may be outdated. If the request got no answer at all, the next login begins with a ping.
+	// Record in the ledger that the next login begins with a ping if the password change got no answer, and that the change may have
+	// outdated the directory's last report.
 	ledgerErr := r.verifier.updateLedgerWithLockHeld(saveCtx, cred.Account(*cred.AccountToRotate()), func(l lockout.Ledger) lockout.Ledger {
 		l.PingFirst = l.PingFirst || setting.Answer.Delivery == oracle.Unanswered
 		return l.AfterPasswordSet()

@@ -133,7 +133,7 @@ func InconclusiveCheckText(s account.Snapshot, side account.Side, since time.Tim
 
 	for _, p := range parts {
 		switch r := p.record; {
-		case r.LastCheck.Before(since) && r.TokenRetryAt.After(since): // only a token's record sets TokenRetryAt
+		case r.LastCheck.Before(since) && r.TokenRetryAt.After(since): // the token's request was postponed
 			return fmt.Sprintf("the check had no result for %s: %s", p.name, postponedTokenText(s))
 		case r.LastCheck.Before(since):
 			return fmt.Sprintf("the check had no result for %s, which could not be sent now: to see why, run `%s`",

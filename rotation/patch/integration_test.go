@@ -160,7 +160,8 @@ func TestDryRunTreatsStoredPasswordAsNew(t *testing.T) {
 		p := patch.Integration{Options: patch.Options{DryRun: dryRun}, Password: password("Old-1"), StandbyPassword: password("Old-2")}
 		change, err := apply(t, pair, p)
 		if err != nil || change.HasNewPassword != dryRun || change.HasNewStandbyLogin != dryRun {
-			t.Errorf("with DryRun %t: NewPassword is %t, HasNewStandbyLogin is %t, and the error is %v", dryRun, change.HasNewPassword, change.HasNewStandbyLogin, err)
+			t.Errorf("with DryRun %t: HasNewPassword is %t, HasNewStandbyLogin is %t, and the error is %v",
+				dryRun, change.HasNewPassword, change.HasNewStandbyLogin, err)
 		}
 	}
 }

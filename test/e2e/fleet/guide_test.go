@@ -249,7 +249,7 @@ func TestGuide(t *testing.T) {
 			t.Fatalf("%s: rotated once = %t (%d rotations), want %t", row.Name, once, row.Rotations, u.due)
 		}
 		if row.OldestPasswordDays < 9 {
-			t.Fatalf("%s: OldestDays = %d, want at least 9", row.Name, row.OldestPasswordDays)
+			t.Fatalf("%s: OldestPasswordDays = %d, want at least 9", row.Name, row.OldestPasswordDays)
 		}
 
 		if e2etest.Refusals(u.pod, u.Name) > 0 || !u.opens(t, c.Read("token/"+row.Name).Want(http.StatusOK).Text("token")) || u.opens(t, "") {
