@@ -40,7 +40,7 @@ func auditGapBeforeStart(started, agreed time.Time, reason AuditGapReason) Audit
 
 // onlyStoredPasswordValid reports whether the stored password has worked, and no rotation may have replaced it.
 func (s Snapshot) onlyStoredPasswordValid() bool {
-	return s.Integration.Rotation.StoredPasswordWorked && s.Integration.Rotation.Candidates == 0 && !s.ChecksBarred()
+	return s.Integration.Rotation.StoredPasswordEverWorked && s.Integration.Rotation.Candidates == 0 && !s.ChecksBarred()
 }
 
 // AuditGapFromLookup returns a gap in the audit record if status, the account's first lookup since the engine started, shows a password

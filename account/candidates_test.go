@@ -27,7 +27,7 @@ func TestCandidateLifetime(t *testing.T) {
 	}
 
 	for name, tt := range tests {
-		p := account.Passwords{Candidates: []account.Candidate{{SendDeadline: accounttest.Start, Acknowledged: tt.acknowledged}}}
+		p := account.Passwords{Candidates: []account.Candidate{{SendDeadline: accounttest.Start, ConfirmedByOracle: tt.acknowledged}}}
 		for _, after := range tt.logins {
 			p = p.AfterAcceptedLogin(accounttest.Start.Add(after))
 		}
@@ -62,7 +62,7 @@ func TestCandidatesFullUntil(t *testing.T) {
 		}
 	}
 
-	acknowledged := slices.Repeat([]account.Candidate{{SendDeadline: accounttest.Start, Acknowledged: true}}, 5)
+	acknowledged := slices.Repeat([]account.Candidate{{SendDeadline: accounttest.Start, ConfirmedByOracle: true}}, 5)
 	if got := account.CandidatesFullUntil(acknowledged); got.Before(accounttest.Start.Add(50 * 365 * account.Day)) {
 		t.Errorf("an acknowledged candidate expires at %v", got)
 	}
@@ -87,12 +87,12 @@ func TestReplacingPasswordKeepsCandidates(t *testing.T) {
 		"verified, old was written":  {verified: true, want: account.Candidate{Password: oldPassword}},
 		"confirmed, old was written": {want: account.Candidate{Password: oldPassword}},
 		"verified, old was set":      {own: true, verified: true, want: account.Candidate{Password: oldPassword, GeneratedUnserved: true}},
-		"confirmed, old was set":     {own: true, want: account.Candidate{Password: oldPassword, GeneratedUnserved: true, Acknowledged: true}},
+		"confirmed, old was set":     {own: true, want: account.Candidate{Password: oldPassword, GeneratedUnserved: true, ConfirmedByOracle: true}},
 	}
 
 	for name, tt := range tests {
 		c := account.Credential{
-			Current:       account.Passwords{Stored: oldPassword, Previous: secret.New("older"), StoredPasswordWorked: tt.loggedIn, Generated: tt.own},
+			Current:       account.Passwords{Stored: oldPassword, Previous: secret.New("older"), StoredPasswordEverWorked: tt.loggedIn, Generated: tt.own},
 			Progress:      account.RotationProgress{Phase: account.PhaseSent, Password: newPassword, SetUnanswered: tt.lost, SendDeadline: now},
 			RotationState: account.RotationState{VerifiedPasswordSetterID: "idm"}, PasswordSetterID: "idm",
 		}
@@ -105,8 +105,8 @@ func TestReplacingPasswordKeepsCandidates(t *testing.T) {
 		if !p.Stored.Equal(newPassword) {
 			t.Errorf("%s: stored password = %q, want %q", name, p.Stored.Reveal(), newPassword.Reveal())
 		}
-		if p.StoredPasswordWorked != tt.verified {
-			t.Errorf("%s: LoggedIn = %v, want %v", name, p.StoredPasswordWorked, tt.verified)
+		if p.StoredPasswordEverWorked != tt.verified {
+			t.Errorf("%s: LoggedIn = %v, want %v", name, p.StoredPasswordEverWorked, tt.verified)
 		}
 
 		wantPrevious := "older"
@@ -131,8 +131,8 @@ func TestReplacingPasswordKeepsCandidates(t *testing.T) {
 		if got.GeneratedUnserved != tt.want.GeneratedUnserved {
 			t.Errorf("%s: candidate's Own = %v, want %v", name, got.GeneratedUnserved, tt.want.GeneratedUnserved)
 		}
-		if got.Acknowledged != tt.want.Acknowledged {
-			t.Errorf("%s: candidate's Acknowledged = %v, want %v", name, got.Acknowledged, tt.want.Acknowledged)
+		if got.ConfirmedByOracle != tt.want.ConfirmedByOracle {
+			t.Errorf("%s: candidate's Acknowledged = %v, want %v", name, got.ConfirmedByOracle, tt.want.ConfirmedByOracle)
 		}
 	}
 }

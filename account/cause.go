@@ -15,7 +15,7 @@ const (
 	statusForbidden = 403
 )
 
-// These are fixed parts of the texts that CauseText returns. A Record stores only the text, so package wording searches it for these parts
+// These are fixed parts of the texts that SurveyFailureText returns. A Record stores only the text, so package wording searches it for these parts
 // to choose its advice.
 const (
 	PublicProbePrefix = "the probe "                             // begins the text about a probe that may need no login
@@ -34,8 +34,8 @@ func AnswerText(answer oracle.Answer) string {
 	return text
 }
 
-// CauseText describes the answer that ended a survey. It names the requested resource if the problem may be specific to it.
-func CauseText(f oracle.SurveyResult) string {
+// SurveyFailureText describes the answer that ended a survey. It names the requested resource if the problem may be specific to it.
+func SurveyFailureText(f oracle.SurveyResult) string {
 	answer := f.Cause
 	collection, described := oracle.AuthenticatedProbeFor(f.CauseProbe)
 	switch text := AnswerText(answer); {

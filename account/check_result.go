@@ -122,14 +122,14 @@ func RecordAfterCheck(s Snapshot, verification Verification, leastPrivilege bool
 		r.ExcessProbed = false
 
 	case oracle.LoginUnanswered, oracle.LoginUnproved:
-		r = r.withoutContradictedLogin(verification.Ledger).withFailure(s.Integration, f)
+		r = r.withoutContradictedLogin(verification.Ledger).afterInconclusiveCheck(s.Integration, f)
 	}
 	return r
 }
 
-// causeOf returns the reason why a check could not verify the login. If the pod has none of the selected modules, the reason is
+// unverifiedLoginReason returns the reason why a check could not verify the login. If the pod has none of the selected modules, the reason is
 // ReasonNoOracleAPI, which a retry cannot fix.
-func causeOf(f oracle.SurveyResult, selected []oracle.Finding) Reason {
+func unverifiedLoginReason(f oracle.SurveyResult, selected []oracle.Finding) Reason {
 	switch {
 	case len(selected) == 0:
 		return UnreachableReasonOf(f.Cause.Outcome)
@@ -197,7 +197,7 @@ func AfterUnverifiedWrite(before, after Snapshot, newPassword lockout.Fingerprin
 			after.Record.FailureDetail = old.FailureDetail
 		}
 
-	case sameAccount && before.Refusal().Refused:
+	case sameAccount && before.Refusal().StoredPasswordRefused:
 		// The password is unchanged, so keep Oracle's refusal of it on record, with the facts that explain the refusal.
 		after.Record = after.Record.withLoginOf(old)
 		after.Record.HadCheckGap = old.hasCheckGap(now)

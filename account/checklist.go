@@ -18,15 +18,15 @@ const (
 	Unknown ChecklistItemResult = "unknown"
 )
 
-// HandoverChecklist is what an administrator ticks off before handing over an integration user.
-type HandoverChecklist struct {
+// UserSetupChecklist is what an administrator ticks off before handing over an integration user.
+type UserSetupChecklist struct {
 	AccountActive, RoleAssigned, RESTPrivilege, APITested, ModulesAccessible, BaseURLConfirmed ChecklistItemResult
 }
 
-// HandoverChecklistOf returns an integration's checklist. An item stays Unknown until a login or a directory lookup shows its result.
-func HandoverChecklistOf(s Snapshot) HandoverChecklist {
+// UserSetupChecklistOf returns an integration's checklist. An item stays Unknown until a login or a directory lookup shows its result.
+func UserSetupChecklistOf(s Snapshot) UserSetupChecklist {
 	r := s.EffectiveRecord()
-	list := HandoverChecklist{Unknown, Unknown, Unknown, Unknown, Unknown, Unknown}
+	list := UserSetupChecklist{Unknown, Unknown, Unknown, Unknown, Unknown, Unknown}
 	switch r.LastLoginResult {
 	case LoginRefused:
 		list.APITested = Fail // any server can answer 401, so BaseURLConfirmed stays Unknown
@@ -46,11 +46,11 @@ func HandoverChecklistOf(s Snapshot) HandoverChecklist {
 }
 
 // integrationSpecialistRole is Oracle's Financial Integration Specialist job role (security reference for Financials). A user with this role passes
-// HandoverChecklist.RoleAssigned. So does a user who can read every selected module, since other roles can grant the same privileges.
+// UserSetupChecklist.RoleAssigned. So does a user who can read every selected module, since other roles can grant the same privileges.
 const integrationSpecialistRole = "financial integration specialist"
 
 // updateFromDirectory updates the items that a directory lookup answers more reliably than a login.
-func (list *HandoverChecklist) updateFromDirectory(s Snapshot) {
+func (list *UserSetupChecklist) updateFromDirectory(s Snapshot) {
 	status, fresh := s.Ledger.FreshStatus()
 	if !fresh {
 		return
@@ -77,7 +77,7 @@ func isIntegrationSpecialistRole(role string) bool {
 	return strings.Contains(strings.ToLower(strings.ReplaceAll(role, "_", " ")), integrationSpecialistRole)
 }
 
-func (list *HandoverChecklist) updateFromModules(r Record) {
+func (list *UserSetupChecklist) updateFromModules(r Record) {
 	accessibleModules := countResults(r, oracle.Accessible) + countResults(r, oracle.Empty)
 	forbidden := countResults(r, oracle.NoPrivilege)
 	switch {

@@ -9,7 +9,7 @@ import (
 )
 
 // marks returns a checklist as one character for each item: account, role, privilege, API, modules, address.
-func marks(c account.HandoverChecklist) string {
+func marks(c account.UserSetupChecklist) string {
 	line := ""
 	for _, m := range []account.ChecklistItemResult{c.AccountActive, c.RoleAssigned, c.RESTPrivilege, c.APITested, c.ModulesAccessible, c.BaseURLConfirmed} {
 		line += map[account.ChecklistItemResult]string{account.Pass: "+", account.Fail: "-", account.Unknown: "?"}[m]
@@ -84,7 +84,7 @@ func TestChecklistOf(t *testing.T) {
 		for _, alter := range tt.changes {
 			alter(&s)
 		}
-		if got := marks(account.HandoverChecklistOf(s)); got != tt.want {
+		if got := marks(account.UserSetupChecklistOf(s)); got != tt.want {
 			t.Errorf("%s: %s, want %s", name, got, tt.want)
 		}
 	}

@@ -59,12 +59,12 @@ func TokenRecordWithRetry(s Snapshot, now time.Time) Record {
 	return r
 }
 
-// SecretInvalidationResults reports, for the stored client secret and for each one removed from the integration, whether a copy made before
+// ClientSecretResetReports reports, for the stored client secret and for each one removed from the integration, whether a copy made before
 // the cutoff may still work. An OAuth client has only one secret at a time. So its earlier secrets are known to be invalid if the stored
 // secret has worked, and neither its date nor its arrival in Vault is before the cutoff.
-func SecretInvalidationResults(s Snapshot, former []FormerUser, cutoff time.Time) (resets []UserResetReport) {
+func ClientSecretResetReports(s Snapshot, former []FormerUser, cutoff time.Time) (resets []PasswordResetReport) {
 	add := func(clientID string, result ResetResult, message string) {
-		resets = append(resets, UserResetReport{
+		resets = append(resets, PasswordResetReport{
 			Username: clientID, Result: result, Complete: result == ResetAlreadyInvalidated, Message: message, ClientSecret: true,
 		})
 	}

@@ -175,7 +175,7 @@ func (c Credential) AfterRotation(password secret.Value, verified, now time.Time
 	c = c.AfterRotationWithoutSwap(password, verified, since)
 	if !served {
 		c.LastRotation = since
-		c.swap()
+		c.swapCurrentAndStandby()
 	}
 	return c
 }
@@ -238,7 +238,7 @@ func (c Credential) WithFutureTimesClamped(now time.Time) Credential {
 	return c
 }
 
-func (c *Credential) swap() {
+func (c *Credential) swapCurrentAndStandby() {
 	if c.Standby != nil {
 		c.Current, *c.Standby = *c.Standby, c.Current
 	}
@@ -277,7 +277,7 @@ func (c Credential) AfterAbandonedRotation() Credential {
 			Password:          c.Progress.Password,
 			SendDeadline:      c.Progress.SendDeadline,
 			GeneratedUnserved: true,
-			Acknowledged:      c.Progress.Phase == PhaseUnverified,
+			ConfirmedByOracle: c.Progress.Phase == PhaseUnverified,
 		})
 	}
 
@@ -296,7 +296,7 @@ func (c Credential) AfterFailedRotation(why RotationFailure, detail string, jitt
 	if slices.Contains([]RotationFailure{DirectoryUnanswered, PodUnanswered, NotDone, NotApplied, DirectoryRefused, LoginHeldBack}, why) {
 		c.Retry.Failures = min(c.Retry.Failures, MaxRotationRetries-1)
 		c.Retry.Stopped = false
-		c.Retry.NotBefore = earliestNonZero(c.Retry.NotBefore, c.Policy.lastTryInWindow(now), lastTryBefore(c.Expiry, now))
+		c.Retry.NotBefore = earliestNonZero(c.Retry.NotBefore, c.Policy.lastRotationRetryInWindow(now), lastRotationRetryBefore(c.Expiry, now))
 	}
 	return c
 }
@@ -345,7 +345,7 @@ func (c Credential) WithAcceptedPassword(side Side, password secret.Value, own b
 // LookupDirectoryID returns the ID of the directory in which the engine looks up this account's status.
 func (c Credential) LookupDirectoryID() string {
 	if c.Owner.Kind == OwnerDirectory {
-		return c.OwningDirectory.LookupDirectoryID
+		return c.OwningDirectory.OwnUserLookupDirectoryID
 	}
 	return c.Integration.DirectoryID
 }

@@ -27,20 +27,20 @@ type Directory struct {
 	UserOrClientID     string              // the user name or OAuth client ID with which the engine logs in
 	Fingerprint        lockout.Fingerprint // hash of the password or client secret; empty if the secret was not loaded
 	SecretBeingWritten bool                // the secret is being written by the current request and is not stored yet
-	// LookupDirectoryID is set only if an integration also logs in as UserOrClientID. It is the ID of that integration's directory. If a
+	// OwnUserLookupDirectoryID is set only if an integration also logs in as UserOrClientID. It is the ID of that integration's directory. If a
 	// lookup there shows a problem with that user, such as a lock, this directory's logins are blocked too.
-	LookupDirectoryID string
-	Phase             RotationPhase // the rotation phase of UserOrClientID's password
-	Rotating          bool          // a rotation has not yet determined which password is valid
-	RotatingSince     time.Time
-	PasswordExpiry    ExpiryTimes // when the password of UserOrClientID expires; set only for a fusion directory
+	OwnUserLookupDirectoryID string
+	Phase                    RotationPhase // the rotation phase of UserOrClientID's password
+	HasUnsettledRotation     bool          // a rotation has not yet determined which password is valid
+	RotatingSince            time.Time
+	PasswordExpiry           ExpiryTimes // when the password of UserOrClientID expires; set only for a fusion directory
 	// PasswordsMayHaveEnded is set if Oracle may have turned off password logins on this pod: the announced end is near or past, or an
 	// integration on the pod found that they have ended.
 	PasswordsMayHaveEnded bool
 	ProbeUser             string      // the user to look up when verifying the directory
 	AllowedUsernames      []string    // globs
 	AllowedServerHosts    []string    // host patterns, or exact host:port values
-	Pods                  []string    // the addresses of an identity domain's own pods, for which it may set passwords
+	BoundPodURLs          []string    // the addresses of an identity domain's own pods, for which it may set passwords
 	AllowedIntegrations   []string    // patterns; an empty list allows all
 	Mount                 shell.Mount // for commands in advice
 }
@@ -110,10 +110,10 @@ func (d Directory) CheckIntegrationAllowed(integration, username, serverURL stri
 var ErrNotOwnPod = errors.New("the directory sets passwords only for its own pods")
 
 // CheckAddressAllowed returns an error if the directory must not set a password for a user at serverURL. The engine sends the new password to
-// serverURL to verify it, so a false server would learn a password that works on the real pod. Once Pods is not empty, the exact address
-// must therefore be in Pods or in AllowedServerHosts.
+// serverURL to verify it, so a false server would learn a password that works on the real pod. Once BoundPodURLs is not empty, the exact address
+// must therefore be in BoundPodURLs or in AllowedServerHosts.
 func (d Directory) CheckAddressAllowed(serverURL string) error {
-	if len(d.Pods) == 0 || listsExactAddress(d.Pods, serverURL) || listsExactAddress(d.AllowedServerHosts, serverURL) {
+	if len(d.BoundPodURLs) == 0 || listsExactAddress(d.BoundPodURLs, serverURL) || listsExactAddress(d.AllowedServerHosts, serverURL) {
 		return nil
 	}
 	return fmt.Errorf("%w: if %s is one of them, exactly that must be in allowed_server_hosts of the directory %s, so %s",
@@ -166,7 +166,7 @@ func (h DirectoryHealth) StateOf(d Directory) DirectoryState {
 // is DirectoryHeld and the time when that began. Otherwise it is the last known state.
 func (h DirectoryHealth) ShownState(d Directory, hold lockout.Hold) (state DirectoryState, heldSince time.Time) {
 	switch {
-	case d.Rotating:
+	case d.HasUnsettledRotation:
 		return DirectoryHeld, d.RotatingSince
 	case hold.Held:
 		return DirectoryHeld, hold.FirstFailedLoginAt

@@ -45,7 +45,7 @@
 //	ping             a request without a password, to see whether a pod answers                lockout.Decision.PingFirst
 //	lookup           a question to a directory about one user                                  oracle.LookupResult
 //	observation      the result of a lookup, as the ledger keeps it                            lockout.Observation
-//	previous rules   a domain's password policy as last read, while it is unreadable           lockout.Observation.UsesPreviousRules
+//	previous rules   a domain's password policy as last read, while it is unreadable           lockout.Observation.RulesFromEarlierLookup
 //	revision         a counter that detects concurrent changes and outdated results            RotationState.Revision
 //	                 in Vault: the version for cas in KV
 //	subject          the integration and the revision of its login that a result is about      lockout.Subject
@@ -87,7 +87,7 @@
 //	abandon          to end a rotation without changing the stored password                    Credential.AfterAbandonedRotation
 //	unused password  one that nobody has read for 35 days, while tokens were read              Snapshot.PasswordUnused
 //	retirement       the removal of the password of an integration whose tokens work           Integration.NoPassword
-//	invalidation     a reset to a password that nobody knows, proved by one login              ResetTarget
+//	invalidation     a reset to a password that nobody knows, proved by one login              PasswordResetTarget
 //	                 in Vault: revocation; Vault's "invalidate" is about caches
 //	former user      a user whose password an integration no longer holds                      FormerUser
 //	audit record     the mount's log of changes, rotations, key renewals and roles             AuditEvent

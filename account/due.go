@@ -154,29 +154,29 @@ func (s Snapshot) candidateLoginDue(now time.Time) bool {
 	return lockout.Allow(s.Ledger, s.Policy.Limits, lockout.BySettling, now).Denial == lockout.Allowed
 }
 
-// rotates reports whether the policy has a rotation schedule, and the integration has a method to set its password.
-func (s Snapshot) rotates() bool {
+// canRotateOnSchedule reports whether the policy has a rotation schedule, and the integration has a method to set its password.
+func (s Snapshot) canRotateOnSchedule() bool {
 	return s.Integration.Rotation.Method != MethodNone && s.Policy.RotationScheduleKey() != ""
 }
 
 // RotatesInPlace reports whether scheduled rotations replace the password that applications are using. It is false for a pair, whose
 // rotations replace the standby's password.
 func (s Snapshot) RotatesInPlace() bool {
-	return s.rotates() && s.Standby == nil && !s.Integration.NoPassword
+	return s.canRotateOnSchedule() && s.Standby == nil && !s.Integration.NoPassword
 }
 
 // NextRotation returns the time of the next scheduled rotation, allowing for pauses and backoff, or zero if there is none. A rotation is
 // scheduled only if the engine can set the password and has logged in as this user before.
 func (s Snapshot) NextRotation(now time.Time) time.Time {
 	r := s.Integration.Rotation
-	if !s.rotates() || !s.Integration.Rotatable() || !s.HostAllowed || s.PasswordLoginsEnded() {
+	if !s.canRotateOnSchedule() || !s.Integration.Rotatable() || !s.HostAllowed || s.PasswordLoginsEnded() {
 		return time.Time{}
 	}
 
-	basis := s.RotationBasis()
+	basis := s.NextRotationInput()
 	basis.NotBefore = s.Integration.PausedUntil
 	if r.Retry.Failures > 0 {
-		at, ok := r.Retry.Due(now)
+		at, ok := r.Retry.NextAttemptAt(now)
 		if !ok {
 			return time.Time{}
 		}
@@ -186,11 +186,11 @@ func (s Snapshot) NextRotation(now time.Time) time.Time {
 	return s.Policy.NextRotation(basis, now)
 }
 
-// RotationBasis returns the times from which the next rotation is computed.
-func (s Snapshot) RotationBasis() RotationBasis {
+// NextRotationInput returns the times from which the next rotation is computed.
+func (s Snapshot) NextRotationInput() NextRotationInput {
 	i := s.Integration
 	set, _ := s.PasswordSet()
-	basis := RotationBasis{
+	basis := NextRotationInput{
 		EntryName:             i.Name,
 		PasswordCurrentSince:  i.CredentialStoredAt,
 		MadeCurrentByRotation: !i.Rotation.LastRotatedAt.IsZero() && i.Rotation.LastRotatedAt.Equal(i.CredentialStoredAt),
@@ -218,7 +218,7 @@ func (s Snapshot) RotationResumesAt(now time.Time) time.Time {
 	case r.Phase == PhaseIdle:
 		return time.Time{}
 	case r.Phase == PhasePrepared: // Nothing was sent, so there is nothing to wait for.
-		return r.Begun
+		return r.BeganAt
 	case r.Phase == PhaseUnverified && r.progress().RetryMayLock(ledger):
 		return time.Time{}
 	}
@@ -246,7 +246,7 @@ func (s Snapshot) settleWaitEndsAt(now time.Time) time.Time {
 	r := s.Integration.Rotation
 
 	// SettleBackoff.Stopped is ignored, because the engine never gives up on an unfinished rotation.
-	at := r.Begun
+	at := r.BeganAt
 	if !backoffFromFastClock(r.SettleBackoff.NotBefore, now) {
 		at = clock.Later(at, r.SettleBackoff.NotBefore)
 	}

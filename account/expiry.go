@@ -43,8 +43,8 @@ func (s Snapshot) MayRotateExpiredPassword(now time.Time) bool {
 // replace. Only a few failed logins are allowed, and the rotation needs one attempt to verify the new password.
 func (s Snapshot) WithLoginReserved() Snapshot {
 	refusal := s.Refusal()
-	refusedAsExpired := refusal.Charged && s.PasswordExpired(refusal.last)
-	if refusedAsExpired && s.rotates() && s.Integration.Rotation.Method == MethodDirectory {
+	refusedAsExpired := refusal.Charged && s.PasswordExpired(refusal.lastRefusedAt)
+	if refusedAsExpired && s.canRotateOnSchedule() && s.Integration.Rotation.Method == MethodDirectory {
 		s.Policy.HoldPeriod = 0
 	}
 	return s

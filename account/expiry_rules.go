@@ -11,7 +11,7 @@ import (
 // ExpiryAndLockRules holds the expiry and lockout rules that apply to an integration's password.
 type ExpiryAndLockRules struct {
 	MaxAge              time.Duration // zero if the password never expires
-	Warning             time.Duration
+	ExpiryWarningPeriod time.Duration
 	LockAfter           *int // the directory's lock threshold; nil if unknown, 0 if it never locks
 	MaxAgeFromDirectory bool // MaxAge comes from the directory, not the policy
 	MaxAgeUnenforced    bool // the identity domain sets no expiry, so the password keeps working after MaxAge
@@ -30,9 +30,9 @@ func (s Snapshot) ExpiryAndLockRules() ExpiryAndLockRules {
 		rules.MaxAgeFromDirectory = true
 	}
 
-	rules.Warning = clampWarningPeriod(s.Policy.ExpiryWarning, rules.MaxAge)
+	rules.ExpiryWarningPeriod = clampWarningPeriod(s.Policy.ExpiryWarning, rules.MaxAge)
 	if warning := status.Rules.ExpiryWarningPeriod; warning != nil {
-		rules.Warning = max(rules.Warning, clampWarningPeriod(*warning, rules.MaxAge))
+		rules.ExpiryWarningPeriod = max(rules.ExpiryWarningPeriod, clampWarningPeriod(*warning, rules.MaxAge))
 	}
 	return rules
 }
@@ -56,19 +56,19 @@ func (s Snapshot) maxAgeUnenforced() bool {
 // stored password, also while the directory does not answer, and the integration's date otherwise.
 func (s Snapshot) PasswordSet() (at time.Time, byDirectory bool) {
 	status, _, found := s.UserStatus()
-	if !found || status.PasswordSetAt.IsZero() || s.Ledger.Observation.IntegrationID != s.Integration.ID || s.setElsewhere() {
-		return s.Integration.PasswordSet, false
+	if !found || status.PasswordSetAt.IsZero() || s.Ledger.Observation.IntegrationID != s.Integration.ID || s.refusedAfterOutsideChange() {
+		return s.Integration.PasswordSetAt, false
 	}
 
 	// A search may still show the previous password's date after a rotation.
-	if s.Integration.Rotation.PasswordGenerated && s.Integration.PasswordSet.Sub(status.PasswordSetAt) > clock.MaxStep {
-		return s.Integration.PasswordSet, false
+	if s.Integration.Rotation.PasswordGenerated && s.Integration.PasswordSetAt.Sub(status.PasswordSetAt) > clock.MaxStep {
+		return s.Integration.PasswordSetAt, false
 	}
 
 	_, fresh := s.Ledger.FreshStatus()
 	current := fresh && s.Ledger.Observation.CredentialVersion == s.Integration.CredentialVersion
 	if !current && !s.directoryDateFitsPassword() {
-		return s.Integration.PasswordSet, false
+		return s.Integration.PasswordSetAt, false
 	}
 	return status.PasswordSetAt, true
 }
@@ -77,13 +77,13 @@ func (s Snapshot) PasswordSet() (at time.Time, byDirectory bool) {
 // password has worked, the directory showed the same date at the last accepted login, and no write or rotation followed the report.
 func (s Snapshot) directoryDateFitsPassword() bool {
 	observation := s.Ledger.Observation
-	return s.Integration.Rotation.StoredPasswordWorked && observation.Status.PasswordSetAt.Equal(s.Ledger.AcceptedPasswordSetAt) &&
+	return s.Integration.Rotation.StoredPasswordEverWorked && observation.Status.PasswordSetAt.Equal(s.Ledger.AcceptedPasswordSetAt) &&
 		!observation.ObservedAt.Before(s.Integration.CredentialStoredAt)
 }
 
-// setElsewhere reports whether someone else seems to have changed the password: Oracle refuses the stored password, and the directory shows
+// refusedAfterOutsideChange reports whether someone else seems to have changed the password: Oracle refuses the stored password, and the directory shows
 // a password change after the stored password was last valid.
-func (s Snapshot) setElsewhere() bool {
+func (s Snapshot) refusedAfterOutsideChange() bool {
 	status, _, found := s.UserStatus()
 	r := s.EffectiveRecord()
 	if !found || r.LastLoginResult != LoginRefused || status.PasswordSetAt.IsZero() {
@@ -108,11 +108,11 @@ func (s Snapshot) Expiry() time.Time {
 // ExpiryTimeText returns Expiry for a message about a password that has not expired yet.
 func (s Snapshot) ExpiryTimeText() string {
 	_, byDirectory := s.PasswordSet()
-	return clock.Stamp(s.Expiry()) + OrEarlier(s.Integration.AgeAssumed && !byDirectory)
+	return clock.Stamp(s.Expiry()) + OrEarlierSuffix(s.Integration.AgeAssumed && !byDirectory)
 }
 
-// OrEarlier returns the words that follow an expiry date if the password's age is assumed, and otherwise "".
-func OrEarlier(assumed bool) string {
+// OrEarlierSuffix returns the words that follow an expiry date if the password's age is assumed, and otherwise "".
+func OrEarlierSuffix(assumed bool) string {
 	if assumed {
 		return " or earlier"
 	}
@@ -125,7 +125,7 @@ func (s Snapshot) ExpiryWarnFrom() time.Time {
 	if expiry.IsZero() {
 		return expiry
 	}
-	return expiry.Add(-s.ExpiryAndLockRules().Warning)
+	return expiry.Add(-s.ExpiryAndLockRules().ExpiryWarningPeriod)
 }
 
 // PasswordRules returns the directory's rules for new passwords, or nil if it reported no policy.

@@ -64,9 +64,9 @@ func (c Credential) RotationBlocker(l lockout.Ledger, by lockout.Initiator, now 
 		return NoWay
 	case c.UserSharedWithOtherEntry:
 		return SharedAccount
-	case c.Integration.ForeignPodErr != nil:
+	case c.Integration.DirectoryWrongPodErr != nil:
 		return DirectoryForbids
-	case !passwords.AnyPasswordWorked:
+	case !passwords.AnyPasswordEverWorked:
 		return NeverLoggedIn
 	case passwords.atCandidateLimit(now):
 		return TooManyCandidates

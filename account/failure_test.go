@@ -22,7 +22,7 @@ func TestRotationBlocker(t *testing.T) {
 	)
 
 	now := accounttest.Start.Add(time.Hour)
-	known := account.Passwords{Stored: secret.New("old"), StoredPasswordWorked: true, AnyPasswordWorked: true}
+	known := account.Passwords{Stored: secret.New("old"), StoredPasswordEverWorked: true, AnyPasswordEverWorked: true}
 	withCandidates := func(n int, age time.Duration) account.Passwords {
 		p := known
 		p.Candidates = slices.Repeat([]account.Candidate{{Password: secret.New("kept"), SendDeadline: now.Add(-age)}}, n)
@@ -60,7 +60,7 @@ func TestRotationBlocker(t *testing.T) {
 		"no method":                       {account.Credential{Current: known}, clean, account.NoWay, account.NoWay},
 		"shared user":                     {shared, clean, account.SharedAccount, account.SharedAccount},
 		"user never logged in":            {single(account.Passwords{}), clean, unknown, unknown},
-		"only an earlier password worked": {single(account.Passwords{AnyPasswordWorked: true}), clean, allowed, allowed},
+		"only an earlier password worked": {single(account.Passwords{AnyPasswordEverWorked: true}), clean, allowed, allowed},
 
 		"pair":                              {pair(known, known), clean, allowed, allowed},
 		"pair, standby never logged in":     {pair(known, account.Passwords{}), clean, unknown, unknown},

@@ -153,7 +153,7 @@ func unrecordedEvents(s Snapshot, now time.Time) eventList {
 	// A change that time does not explain comes from changed settings or from the ledger. If a reader of the password reported a refused
 	// login, the event names that reader.
 	current, _ := StateAt(s, now)
-	event := byEngine(current, s.inputsModifiedAt(now))
+	event := byEngine(current, s.settingsOrLedgerChangedAt(now))
 	if reader := s.Refusal().firstReportedBy; reader != nil && !s.refusalRecorded() {
 		event.Kind = EventHold
 		event.Actor = reader.Actor

@@ -138,7 +138,7 @@ var eventCases = map[string]eventCase{
 	"a person states what is stored already": {nil, nil, 1, account.EventReconcile, true, []string{"2 day 1 reconcile ok>ok logged_in v1 someone"}},
 	"the previous password expired before a write": {
 		nil,
-		[]accounttest.Change{newPassword, func(s *account.Snapshot) { s.Integration.PasswordSet = accounttest.Start.Add(91 * account.Day) }},
+		[]accounttest.Change{newPassword, func(s *account.Snapshot) { s.Integration.PasswordSetAt = accounttest.Start.Add(91 * account.Day) }},
 		91, account.EventWrite, true,
 		[]string{
 			"2 day 76 check ok>expiring password_expiring v1 engine",
@@ -155,7 +155,7 @@ var eventCases = map[string]eventCase{
 	},
 	"a policy was changed after time changed something": {
 		[]accounttest.Change{func(s *account.Snapshot) {
-			s.HostAllowed, s.ConfigModified = false, accounttest.Start.Add(80*account.Day)
+			s.HostAllowed, s.MountConfigModifiedAt = false, accounttest.Start.Add(80*account.Day)
 		}},
 		[]accounttest.Change{newPassword},
 		81, account.EventWrite, true,
@@ -180,7 +180,7 @@ func TestEventsOf(t *testing.T) {
 				alter(&before)
 			}
 
-			if len(tt.before) > 0 && before.Policy.Modified.IsZero() && before.ConfigModified.IsZero() || !before.Integration.PausedUntil.IsZero() {
+			if len(tt.before) > 0 && before.Policy.Modified.IsZero() && before.MountConfigModifiedAt.IsZero() || !before.Integration.PausedUntil.IsZero() {
 				// The state stored at that time.
 				before.Record.ReportedState = account.StateAfter(accounttest.Snapshot(), before, accounttest.Start.Add(time.Hour))
 				if before.Record.LastLoginResult == account.LoginRefused {

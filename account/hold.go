@@ -27,9 +27,9 @@ func (s Snapshot) HeldIndefinitely(now time.Time) bool {
 	return lockout.Allow(s.Ledger, s.Policy.Limits, lockout.ByEngine, now).Denial.NeedsOperator()
 }
 
-// NeedsRelease reports whether the engine has suspended password checks or token checks. An operator can then force a check by calling
+// CanBeReleased reports whether the engine has suspended password checks or token checks. An operator can then force a check by calling
 // reconcile with action=release.
-func (s Snapshot) NeedsRelease(now time.Time) bool {
+func (s Snapshot) CanBeReleased(now time.Time) bool {
 	return s.Hold(now).Held || s.ChecksBarred() || s.TokenRecord().LastLoginResult == LoginRefused
 }
 

@@ -24,12 +24,12 @@ type Integration struct {
 	Probes        map[oracle.Module]string
 	NoPassword    bool              // the integration uses only tokens
 	Client        *ClientSecretInfo // nil unless the integration requests tokens with a client secret
-	PasswordSet   time.Time         // when the password was set in Oracle, as stated by an operator or assumed
+	PasswordSetAt time.Time         // when the password was set in Oracle, as stated by an operator or assumed
 	AgeAssumed    bool              // nobody stated PasswordSet, so the password may be older
 	// Directory is the name of the user's directory, or empty. DirectoryID is the ID of the entry that has this name now.
 	Directory, DirectoryID string
-	NotServedErr           error // why the directory's settings no longer allow this integration or its user, or nil
-	ForeignPodErr          error // why the directory may not set passwords for ServerURL, or nil
+	DirectoryAllowlistErr  error // why the directory's settings no longer allow this integration or its user, or nil
+	DirectoryWrongPodErr   error // why the directory may not set passwords for ServerURL, or nil
 	DirectoryKind          oracle.DirectoryKind
 	DirectoryState         DirectoryState // the directory's last known state
 	PausedUntil            time.Time
@@ -49,12 +49,14 @@ func (i Integration) Subject() lockout.Subject {
 func (i Integration) Account() ID { return IDOf(i.Username, i.ServerURL) }
 
 // DirectoryPermissionError returns why the directory's settings do not let it set this user's password, or nil.
-func (i Integration) DirectoryPermissionError() error { return cmp.Or(i.NotServedErr, i.ForeignPodErr) }
+func (i Integration) DirectoryPermissionError() error {
+	return cmp.Or(i.DirectoryAllowlistErr, i.DirectoryWrongPodErr)
+}
 
 // Rotatable reports whether the engine has a way to set the password, and may use it for this user.
 func (i Integration) Rotatable() bool {
 	r := i.Rotation
-	return r.Method != MethodNone && r.AnyPasswordWorked && !r.UserSharedWithDirectory && !i.NoPassword && i.DirectoryPermissionError() == nil
+	return r.Method != MethodNone && r.AnyPasswordEverWorked && !r.UserSharedWithDirectory && !i.NoPassword && i.DirectoryPermissionError() == nil
 }
 
 // SelectedModuleProbes returns the requests with which a check probes the selected modules.

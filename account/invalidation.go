@@ -46,8 +46,8 @@ const (
 	ResetSkipped            ResetResult = "skipped"             // the engine may not reset the user, or does not need to
 )
 
-// A UserResetReport is the result of an invalidation for one user.
-type UserResetReport struct {
+// A PasswordResetReport is the result of an invalidation for one user.
+type PasswordResetReport struct {
 	Username  string
 	Result    ResetResult
 	Complete  bool // nothing is left to do for this user
@@ -58,7 +58,7 @@ type UserResetReport struct {
 }
 
 // AuditResult returns the result for the audit record of a reset that was attempted.
-func (r UserResetReport) AuditResult() AuditResult {
+func (r PasswordResetReport) AuditResult() AuditResult {
 	if r.Result == ResetInvalidated {
 		return ResultVerified
 	}
@@ -69,7 +69,7 @@ func (r UserResetReport) AuditResult() AuditResult {
 }
 
 // IncompleteResetMessages returns the messages about the users whose old passwords may still log in.
-func IncompleteResetMessages(resets []UserResetReport) (messages []string) {
+func IncompleteResetMessages(resets []PasswordResetReport) (messages []string) {
 	for _, r := range resets {
 		if !r.Complete {
 			messages = append(messages, r.Message)
@@ -80,42 +80,42 @@ func IncompleteResetMessages(resets []UserResetReport) (messages []string) {
 
 // OnlyThrottled reports whether Oracle's rate limit stopped a reset, and the invalidation is safe to repeat. It is not safe if any reset is
 // unverified and incomplete, because repeating that reset could add another failed login.
-func OnlyThrottled(resets []UserResetReport) bool {
-	return slices.ContainsFunc(resets, func(r UserResetReport) bool { return r.Throttled }) &&
-		!slices.ContainsFunc(resets, func(r UserResetReport) bool { return r.Result == ResetUnverified && !r.Complete })
+func OnlyThrottled(resets []PasswordResetReport) bool {
+	return slices.ContainsFunc(resets, func(r PasswordResetReport) bool { return r.Throttled }) &&
+		!slices.ContainsFunc(resets, func(r PasswordResetReport) bool { return r.Result == ResetUnverified && !r.Complete })
 }
 
 // AllInvalidated reports whether the reset of the integration's own user, which is resets[0], was verified by a login, and every other
 // user's reset was either verified or not needed.
-func AllInvalidated(resets []UserResetReport) bool {
-	open := func(r UserResetReport) bool {
+func AllInvalidated(resets []PasswordResetReport) bool {
+	open := func(r PasswordResetReport) bool {
 		return !r.Complete || r.Result == ResetUnverified || r.Result == ResetWouldInvalidate
 	}
 	return len(resets) > 0 && resets[0].Result != ResetSkipped && !slices.ContainsFunc(resets, open)
 }
 
-// A ResetTarget holds the facts that decide whether to reset the password of one user.
-type ResetTarget struct {
+// A PasswordResetTarget holds the facts that decide whether to reset the password of one user.
+type PasswordResetTarget struct {
 	FormerUser
-	Integration         Integration // with Username set to this user
-	UsedByIntegration   bool        // the integration still uses this user, but only with tokens
-	PasswordNeverStored bool        // the integration never held a password of this user
-	PasswordResetWaived bool        // an operator has told the engine to leave the user alone
-	UsedByOtherEntry    bool        // another integration or a directory logs in as this user
-	Ledger              lockout.Ledger
-	LoginsEnded         bool // the pod seems to have ended password logins, so no login can verify the reset
+	Integration            Integration // with Username set to this user
+	StillUsedWithTokens    bool        // the integration still uses this user, but only with tokens
+	PasswordNeverStored    bool        // the integration never held a password of this user
+	PasswordResetWaived    bool        // an operator has told the engine to leave the user alone
+	UsedByOtherEntry       bool        // another integration or a directory logs in as this user
+	Ledger                 lockout.Ledger
+	PodEndedPasswordLogins bool // the pod seems to have ended password logins, so no login can verify the reset
 }
 
 // PlanReset decides what to do with the user. It returns ResetWouldInvalidate unless the user must be skipped, or has been invalidated since
 // the given time.
-func (t ResetTarget) PlanReset(since time.Time) UserResetReport {
+func (t PasswordResetTarget) PlanReset(since time.Time) PasswordResetReport {
 	const complete, incomplete = true, false // complete: nothing is left to do for this user
-	skip := func(isComplete bool, format string, args ...any) UserResetReport {
+	skip := func(isComplete bool, format string, args ...any) PasswordResetReport {
 		return t.newReport(ResetSkipped, isComplete, t.Username+" "+fmt.Sprintf(format, args...))
 	}
 
 	// Skip a user that does not belong to this integration alone, or that may never have belonged to it.
-	replacedSinceLeaving := !t.UsedByIntegration && t.Ledger.PasswordReplacedAfter(t.RemovedAt)
+	replacedSinceLeaving := !t.StillUsedWithTokens && t.Ledger.PasswordReplacedAfter(t.RemovedAt)
 	switch {
 	case t.PasswordResetWaived:
 		return skip(complete, "was released by an operator and was not reset, so Oracle may accept a password that Vault does not hold")
@@ -155,7 +155,7 @@ func (t ResetTarget) PlanReset(since time.Time) UserResetReport {
 
 	// The password can be reset, but the engine may be unable to verify the reset with a login.
 	switch {
-	case t.LoginsEnded:
+	case t.PodEndedPasswordLogins:
 		return t.newReport(ResetWouldInvalidate, complete,
 			"would reset the password of "+t.Username+" without a proof, because password logins seem to have ended")
 	case len(t.Ledger.Charges) > 0:
@@ -165,11 +165,13 @@ func (t ResetTarget) PlanReset(since time.Time) UserResetReport {
 	return t.newReport(ResetWouldInvalidate, complete, "would invalidate the password of "+t.Username)
 }
 
-func (t ResetTarget) newReport(result ResetResult, complete bool, message string) UserResetReport {
-	return UserResetReport{Username: t.Username, Result: result, Complete: complete, Message: message}
+func (t PasswordResetTarget) newReport(result ResetResult, complete bool, message string) PasswordResetReport {
+	return PasswordResetReport{Username: t.Username, Result: result, Complete: complete, Message: message}
 }
 
-func (t ResetTarget) forgetUserAdvice() string { return forgetAdvice(t.Integration.Name, t.Username) }
+func (t PasswordResetTarget) forgetUserAdvice() string {
+	return forgetAdvice(t.Integration.Name, t.Username)
+}
 
 // forgetAdvice returns the part of a message that says how to make an integration forget a former user.
 func forgetAdvice(integration, username string) string {
@@ -181,8 +183,8 @@ func forgetAdvice(integration, username string) string {
 }
 
 // FailedReport returns the result for a user whose password was not set.
-func (t ResetTarget) FailedReport(why RotationFailure, detail string) UserResetReport {
-	if why == NoSuchUser && !t.UsedByIntegration {
+func (t PasswordResetTarget) FailedReport(why RotationFailure, detail string) PasswordResetReport {
+	if why == NoSuchUser && !t.StillUsedWithTokens {
 		return t.newReport(ResetSkipped, true, t.Username+" was not reset, because the directory has no such user")
 	}
 	if detail != "" {
@@ -193,20 +195,20 @@ func (t ResetTarget) FailedReport(why RotationFailure, detail string) UserResetR
 }
 
 // UnverifiedReport returns the result for a user whose new password was sent, but is not proved for the given reason.
-func (t ResetTarget) UnverifiedReport(why string) UserResetReport {
+func (t PasswordResetTarget) UnverifiedReport(why string) PasswordResetReport {
 	return t.newReport(ResetUnverified, false, fmt.Sprintf("the invalidation of %s is unverified, so the old password may still log in: %s; "+
 		"repeat the command after a repair, or reset the password in Fusion and %s", t.Username, why, t.forgetUserAdvice()))
 }
 
 // UntestableReport returns the result for a user whose new password was set, but cannot be verified because Oracle seems to have ended
 // password logins.
-func (t ResetTarget) UntestableReport() UserResetReport {
+func (t PasswordResetTarget) UntestableReport() PasswordResetReport {
 	return t.newReport(ResetUnverified, true, fmt.Sprintf("the invalidation of %s is unverified: the directory accepted a new password, "+
 		"but no login was sent, because password logins seem to have ended", t.Username))
 }
 
 // ReportFromVerification returns the result of the login with the new password. If the guard denied that login, denial says why.
-func (t ResetTarget) ReportFromVerification(v Verification, denial string) UserResetReport {
+func (t PasswordResetTarget) ReportFromVerification(v Verification, denial string) PasswordResetReport {
 	switch {
 	case v.Accepted():
 		return t.newReport(ResetInvalidated, true, "invalidated the password of "+t.Username)
@@ -216,13 +218,13 @@ func (t ResetTarget) ReportFromVerification(v Verification, denial string) UserR
 	case v.Decision.Denial != lockout.Allowed:
 		return t.UnverifiedReport("no login was sent: " + denial)
 	}
-	return t.UnverifiedReport("the login with the new password had no result (" + CauseText(v.Findings) + ")")
+	return t.UnverifiedReport("the login with the new password had no result (" + SurveyFailureText(v.Findings) + ")")
 }
 
-// ProofLoginDenialText returns the reason not to verify an invalidation by logging in with the new password, or "" if there is none. The
+// InvalidationLoginDenialText returns the reason not to verify an invalidation by logging in with the new password, or "" if there is none. The
 // status is the directory's report from before the reset. The login is denied if its failure would reach lockout.MaxInARow, because token
 // checks stop at that count.
-func ProofLoginDenialText(l lockout.Ledger, status oracle.UserStatus) string {
+func InvalidationLoginDenialText(l lockout.Ledger, status oracle.UserStatus) string {
 	switch {
 	case status.Active == oracle.No:
 		return "no login was sent, because the user is inactive"
@@ -232,10 +234,10 @@ func ProofLoginDenialText(l lockout.Ledger, status oracle.UserStatus) string {
 	return ""
 }
 
-// PodEndedPasswords reports whether the integration's pod seems to have ended password logins, so that no password can be tested there. Set
+// PodEndedPasswordLogins reports whether the integration's pod seems to have ended password logins, so that no password can be tested there. Set
 // found if the engine has detected that end for any user of the pod. Otherwise the result is true after the announced end date, unless a
 // password has logged in to the pod since that date and within UsageWindow.
-func (s Snapshot) PodEndedPasswords(found bool, now time.Time) bool {
+func (s Snapshot) PodEndedPasswordLogins(found bool, now time.Time) bool {
 	if s.Integration.DirectoryKind == oracle.FusionDirectory { // a fusion directory itself logs in to the pod with a password
 		return false
 	}

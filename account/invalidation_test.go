@@ -11,7 +11,7 @@ import (
 func TestNoCommandForNameThatVaultMisreads(t *testing.T) {
 	t.Parallel()
 	for name, offered := range map[string]bool{"API GL": true, "gl@example.com": true, "@svc.gl": false, "Feed, GL": false, "-": false} {
-		target := account.ResetTarget{FormerUser: account.FormerUser{Username: name}, Integration: account.Integration{Name: "gl"}}
+		target := account.PasswordResetTarget{FormerUser: account.FormerUser{Username: name}, Integration: account.Integration{Name: "gl"}}
 		if message := target.PlanReset(time.Time{}).Message; strings.Contains(message, "forget_former_users=") != offered {
 			t.Errorf("%s: %s", name, message)
 		}

@@ -15,7 +15,7 @@ import (
 // rotation is due, because that asks the domain itself.
 func (s Snapshot) AccountsToLookUp(since, now time.Time) []Snapshot {
 	i := s.Integration
-	if i.DirectoryKind != oracle.IdentityDomain || i.NotServedErr != nil || !s.HostAllowed || now.Before(i.PausedUntil) {
+	if i.DirectoryKind != oracle.IdentityDomain || i.DirectoryAllowlistErr != nil || !s.HostAllowed || now.Before(i.PausedUntil) {
 		return nil
 	}
 	if _, due := s.NextSweepAction(now); reached(due, now) {
@@ -31,14 +31,14 @@ func (s Snapshot) AccountsToLookUp(since, now time.Time) []Snapshot {
 // A LookupChange identifies a difference between the directory's last stored report about an account and a new lookup. Callers compare
 // values with == to recognize a change that has already made a check due.
 type LookupChange struct {
-	lastCheckLookupAt time.Time // when the directory was last asked by a check
-	blockers          loginBlockers
-	passwordSetAt     time.Time
-	failedLoginCount  int // the count of failed logins if only that count has changed, and otherwise 0
+	lastCheckLookupAt        time.Time // when the directory was last asked by a check
+	blockers                 loginBlockers
+	passwordSetAt            time.Time
+	failedLoginsIfSoleChange int // the count of failed logins if only that count has changed, and otherwise 0
 }
 
 // OnlyMoreFailedLogins reports whether the lookup differs from the stored report only by a higher count of failed logins.
-func (c LookupChange) OnlyMoreFailedLogins() bool { return c.failedLoginCount > 0 }
+func (c LookupChange) OnlyMoreFailedLogins() bool { return c.failedLoginsIfSoleChange > 0 }
 
 // loginBlockers holds the parts of a directory's report that decide whether Oracle accepts a login.
 type loginBlockers struct {
@@ -95,7 +95,7 @@ func (s Snapshot) ChangeSinceCheck(status oracle.UserStatus, afterStart bool) (c
 	case change.blockers != loginBlockersOf(last), otherDate, unverifiedDate, forgotten:
 		return change, true
 	case failuresOf(status) > failuresOf(last):
-		change.failedLoginCount = failuresOf(status)
+		change.failedLoginsIfSoleChange = failuresOf(status)
 		return change, true
 	}
 	return change, false

@@ -19,8 +19,8 @@ const (
 	lastTryLead = 5 * time.Minute
 )
 
-// RotationBasis holds the facts about an entry that, together with its policy, determine the time of the next rotation.
-type RotationBasis struct {
+// NextRotationInput holds the facts about an entry that, together with its policy, determine the time of the next rotation.
+type NextRotationInput struct {
 	EntryName string
 	// PasswordCurrentSince is when a rotation, write or import made the stored credential current. If it is zero, no rotation is scheduled.
 	PasswordCurrentSince time.Time
@@ -44,7 +44,7 @@ type RotationBasis struct {
 // Of the policy's period, cron schedule and rotate_before_expiry, whichever is due first applies. Each counts from the last rotation, even
 // a manual one. A hash of the name staggers the rotations: they run early by up to a tenth of the period or of rotate_before_expiry, or
 // late by up to a tenth of the gap between cron times.
-func (p Policy) NextRotation(b RotationBasis, now time.Time) time.Time {
+func (p Policy) NextRotation(b NextRotationInput, now time.Time) time.Time {
 	if p.DisableAutomatedRotation || b.PasswordCurrentSince.IsZero() {
 		return time.Time{}
 	}
@@ -94,7 +94,7 @@ func (p Policy) RotationDue(next, now time.Time) bool {
 // rotationDueByPeriod returns when rotation_period makes a rotation due, or zero if the policy has no period. The period counts from when
 // the password was stored, so a password that was already old then could expire first. Such a password is rotated before its expiry
 // instead.
-func (p Policy) rotationDueByPeriod(b RotationBasis) time.Time {
+func (p Policy) rotationDueByPeriod(b NextRotationInput) time.Time {
 	if p.RotationPeriod == 0 {
 		return time.Time{}
 	}
@@ -111,14 +111,14 @@ func (p Policy) rotationDueByPeriod(b RotationBasis) time.Time {
 		next = clock.Earlier(next, b.Expiry.Add(-lead))
 	}
 	if !b.StandbyPasswordGenerated && storedInTime(b.StandbyExpiry) {
-		next = clock.Earlier(next, b.beforeStandbyExpiry(lead))
+		next = clock.Earlier(next, b.standbyRotationDueAt(lead))
 	}
 	return next
 }
 
 // rotationDueByCron returns the first cron time after the last rotation, plus a small offset that staggers the integrations. If the policy has a
 // rotation window, it skips cron times whose window closed before from. The offset always fits in the window.
-func (p Policy) rotationDueByCron(b RotationBasis, from time.Time) time.Time {
+func (p Policy) rotationDueByCron(b NextRotationInput, from time.Time) time.Time {
 	schedule, err := ParseCron(p.RotationSchedule)
 	if err != nil {
 		return time.Time{}
@@ -138,19 +138,19 @@ func (p Policy) rotationDueByCron(b RotationBasis, from time.Time) time.Time {
 	return slot.Add(rotationOffset(b.EntryName, min(gap/spreadDivisor, maxCronSpread)))
 }
 
-// lastTryInWindow returns when to retry a failed rotation for the last time before the open rotation_window closes. It returns zero if no
+// lastRotationRetryInWindow returns when to retry a failed rotation for the last time before the open rotation_window closes. It returns zero if no
 // window is open or that time has passed.
-func (p Policy) lastTryInWindow(now time.Time) time.Time {
+func (p Policy) lastRotationRetryInWindow(now time.Time) time.Time {
 	schedule, err := ParseCron(p.RotationSchedule)
 	if err != nil {
 		return time.Time{}
 	}
 
-	return lastTryBefore(slotUpTo(schedule, now).Add(p.RotationWindow), now)
+	return lastRotationRetryBefore(slotUpTo(schedule, now).Add(p.RotationWindow), now)
 }
 
-// lastTryBefore returns when to retry a failed rotation for the last time before end. It returns zero if that time has passed.
-func lastTryBefore(end, now time.Time) time.Time {
+// lastRotationRetryBefore returns when to retry a failed rotation for the last time before end. It returns zero if that time has passed.
+func lastRotationRetryBefore(end, now time.Time) time.Time {
 	last := end.Add(-lastTryLead)
 	if !last.After(now) {
 		return time.Time{}
@@ -160,7 +160,7 @@ func lastTryBefore(end, now time.Time) time.Time {
 
 // rotationDueByExpiry returns when rotate_before_expiry makes a rotation due, or zero if it does not apply. Two rules keep a new password
 // from being due again at once: its lifetime counts from its rotation, and a short-lived password is rotated halfway through.
-func (p Policy) rotationDueByExpiry(b RotationBasis) time.Time {
+func (p Policy) rotationDueByExpiry(b NextRotationInput) time.Time {
 	if p.RotateBeforeExpiry == 0 || b.Expiry.IsZero() {
 		return time.Time{}
 	}
@@ -189,16 +189,16 @@ func (p Policy) rotationDueByExpiry(b RotationBasis) time.Time {
 }
 
 // rotationDueByStandbyExpiry returns when rotate_before_expiry replaces the standby password of a pair.
-func (p Policy) rotationDueByStandbyExpiry(b RotationBasis) time.Time {
+func (p Policy) rotationDueByStandbyExpiry(b NextRotationInput) time.Time {
 	if p.RotateBeforeExpiry == 0 || b.StandbyExpiry.IsZero() {
 		return time.Time{}
 	}
-	return b.beforeStandbyExpiry(p.RotateBeforeExpiry)
+	return b.standbyRotationDueAt(p.RotateBeforeExpiry)
 }
 
-// beforeStandbyExpiry returns the standby's expiry minus lead. Applications may still be using that password after the accounts swap, so
+// standbyRotationDueAt returns the standby's expiry minus lead. Applications may still be using that password after the accounts swap, so
 // it is left alone for half of its remaining lifetime, and for at least twice MaxCredentialTTL.
-func (b RotationBasis) beforeStandbyExpiry(lead time.Duration) time.Time {
+func (b NextRotationInput) standbyRotationDueAt(lead time.Duration) time.Time {
 	grace := max(b.StandbyExpiry.Sub(b.PasswordCurrentSince)/2, 2*MaxCredentialTTL)
 	if !b.MadeCurrentByRotation {
 		grace = 0

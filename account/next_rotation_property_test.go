@@ -50,8 +50,8 @@ func anyRotation(rt *rapid.T) account.Policy {
 }
 
 // anyBasis draws a password's rotation basis and a current time, as a clock that never jumps would produce them.
-func anyBasis(rt *rapid.T) (account.RotationBasis, time.Time) {
-	b := account.RotationBasis{EntryName: rapid.SampledFrom(someNames()).Draw(rt, "name"), MadeCurrentByRotation: rapid.Bool().Draw(rt, "rotated")}
+func anyBasis(rt *rapid.T) (account.NextRotationInput, time.Time) {
+	b := account.NextRotationInput{EntryName: rapid.SampledFrom(someNames()).Draw(rt, "name"), MadeCurrentByRotation: rapid.Bool().Draw(rt, "rotated")}
 	b.PasswordGenerated = rapid.Bool().Draw(rt, "own")
 	year := rapid.SampledFrom([]int{1970, 2026, 2027, 2095, 2099, 9800, 9999}).Draw(rt, "year")
 	b.PasswordCurrentSince = time.Date(year, 1, 1, 0, 0, 0, 0, time.UTC).Add(drawDuration(rt, "last", 0, 364*account.Day))
@@ -111,7 +111,7 @@ func TestNextRotationProperties(t *testing.T) {
 }
 
 // checkBounds checks next against the documented limits of the policy's period, cron schedule and window.
-func checkBounds(rt *rapid.T, p account.Policy, b account.RotationBasis, now, next time.Time) {
+func checkBounds(rt *rapid.T, p account.Policy, b account.NextRotationInput, now, next time.Time) {
 	from := b.PasswordCurrentSince
 	if b.NotBefore.After(from) {
 		from = b.NotBefore
@@ -160,7 +160,7 @@ func slotsOf(rt *rapid.T, cron string) func(time.Time) time.Time {
 }
 
 // nextByWalking computes the next rotation by trying one slot after another.
-func nextByWalking(rt *rapid.T, p account.Policy, b account.RotationBasis, now time.Time) time.Time {
+func nextByWalking(rt *rapid.T, p account.Policy, b account.NextRotationInput, now time.Time) time.Time {
 	after, from := slotsOf(rt, p.RotationSchedule), now
 	if b.NotBefore.After(now) {
 		from = b.NotBefore
@@ -172,7 +172,7 @@ func nextByWalking(rt *rapid.T, p account.Policy, b account.RotationBasis, now t
 		if p.RotationWindow > 0 && !slot.Add(p.RotationWindow).After(from) {
 			continue
 		}
-		at := bare.NextRotation(account.RotationBasis{EntryName: b.EntryName, PasswordCurrentSince: slot.Add(-time.Second)}, slot)
+		at := bare.NextRotation(account.NextRotationInput{EntryName: b.EntryName, PasswordCurrentSince: slot.Add(-time.Second)}, slot)
 		if at.Before(b.NotBefore) {
 			return b.NotBefore
 		}
@@ -288,7 +288,7 @@ func TestRotationsSpreadEvenly(t *testing.T) {
 		for _, form := range []string{"int-%d", "%05d", "INT_%04X", "gl-%d-prod"} {
 			var counts [parts]int
 			for _, name := range names(form, n) {
-				next := rotatingEvery(period).NextRotation(account.RotationBasis{EntryName: name, PasswordCurrentSince: accounttest.Start}, accounttest.Start)
+				next := rotatingEvery(period).NextRotation(account.NextRotationInput{EntryName: name, PasswordCurrentSince: accounttest.Start}, accounttest.Start)
 				counts[int64(accounttest.Start.Add(period).Sub(next))/(int64(period)/10/parts+1)]++
 			}
 
@@ -302,7 +302,7 @@ func TestRotationsSpreadEvenly(t *testing.T) {
 	}
 }
 
-func rotationDue(p account.Policy, b account.RotationBasis, now time.Time) bool {
+func rotationDue(p account.Policy, b account.NextRotationInput, now time.Time) bool {
 	next := p.NextRotation(b, now)
 	return !next.IsZero() && !next.After(now)
 }

@@ -42,7 +42,7 @@ func on(day, hour, minute int) time.Time {
 // they must equal first.
 type rotationCase struct {
 	policy     account.Policy
-	basis      account.RotationBasis
+	basis      account.NextRotationInput
 	now        time.Time
 	first, end time.Time
 }
@@ -85,9 +85,11 @@ func early(p rotationCase, at time.Time, tenthOf time.Duration) rotationCase {
 
 func TestNextRotation(t *testing.T) {
 	t.Parallel()
-	at := func(last time.Time) account.RotationBasis { return account.RotationBasis{PasswordCurrentSince: last} }
-	pausedUntil := func(end time.Time) account.RotationBasis {
-		return account.RotationBasis{PasswordCurrentSince: accounttest.Start, NotBefore: end}
+	at := func(last time.Time) account.NextRotationInput {
+		return account.NextRotationInput{PasswordCurrentSince: last}
+	}
+	pausedUntil := func(end time.Time) account.NextRotationInput {
+		return account.NextRotationInput{PasswordCurrentSince: accounttest.Start, NotBefore: end}
 	}
 	night, nightWindow := rotatingBy("0 2 * * *", 0), rotatingBy("0 2 * * *", time.Hour)
 	weekdays := rotatingBy("0 2 * * 1-5", 0)
@@ -182,13 +184,13 @@ func TestNextRotationBeforeExpiry(t *testing.T) {
 	const day, fortnight = account.Day, 14 * account.Day
 
 	// lives returns the basis for a password that was set the given time before Start and has the given lifetime.
-	lives := func(before, life time.Duration) account.RotationBasis {
-		return account.RotationBasis{
+	lives := func(before, life time.Duration) account.NextRotationInput {
+		return account.NextRotationInput{
 			PasswordCurrentSince: accounttest.Start, PasswordSetAt: accounttest.Start.Add(-before),
 			Expiry: accounttest.Start.Add(life - before),
 		}
 	}
-	ofRotation := func(b account.RotationBasis) account.RotationBasis {
+	ofRotation := func(b account.NextRotationInput) account.NextRotationInput {
 		b.MadeCurrentByRotation = true
 		return b
 	}
@@ -210,10 +212,10 @@ func TestNextRotationBeforeExpiry(t *testing.T) {
 			accounttest.Start.Add(76*day), fortnight),
 		"a password that never does": {
 			policy: before,
-			basis:  account.RotationBasis{PasswordCurrentSince: accounttest.Start, PasswordSetAt: accounttest.Start}, now: accounttest.Start,
+			basis:  account.NextRotationInput{PasswordCurrentSince: accounttest.Start, PasswordSetAt: accounttest.Start}, now: accounttest.Start,
 		},
 		"a password whose age nobody knows": early(rotationCase{
-			policy: before, basis: account.RotationBasis{PasswordCurrentSince: accounttest.Start, Expiry: accounttest.Start.Add(90 * day)},
+			policy: before, basis: account.NextRotationInput{PasswordCurrentSince: accounttest.Start, Expiry: accounttest.Start.Add(90 * day)},
 			now: accounttest.Start,
 		}, accounttest.Start.Add(76*day), fortnight),
 		"an expiry without rotate_before_expiry": {policy: account.DefaultPolicy(), basis: lives(0, 90*day), now: accounttest.Start.Add(91 * day)},
@@ -228,7 +230,7 @@ func TestNextRotationBeforeExpiry(t *testing.T) {
 		"imported when it had expired": {policy: before, basis: lives(100*day, 90*day), now: accounttest.Start, first: accounttest.Start},
 		"imported near its end, in a pause": {
 			policy: before,
-			basis: account.RotationBasis{
+			basis: account.NextRotationInput{
 				PasswordCurrentSince: accounttest.Start, PasswordSetAt: accounttest.Start.Add(-80 * day), Expiry: accounttest.Start.Add(10 * day),
 				NotBefore: accounttest.Start.Add(day),
 			},
@@ -251,7 +253,7 @@ func TestNextRotationBeforeExpiry(t *testing.T) {
 		}, accounttest.Start.Add(day), day),
 		"a life that ended before it began": {
 			policy: before,
-			basis: account.RotationBasis{
+			basis: account.NextRotationInput{
 				PasswordCurrentSince: accounttest.Start, PasswordSetAt: accounttest.Start.Add(day), Expiry: accounttest.Start.Add(-day),
 			},
 			now: accounttest.Start, first: accounttest.Start,
@@ -264,12 +266,12 @@ func TestNextRotationBeforeExpiry(t *testing.T) {
 		}, accounttest.Start.Add(86*day), fortnight),
 		"rotated, and nobody knows when it was set": early(rotationCase{
 			policy: before,
-			basis:  ofRotation(account.RotationBasis{PasswordCurrentSince: accounttest.Start, Expiry: accounttest.Start.Add(90 * day)}),
+			basis:  ofRotation(account.NextRotationInput{PasswordCurrentSince: accounttest.Start, Expiry: accounttest.Start.Add(90 * day)}),
 			now:    accounttest.Start,
 		}, accounttest.Start.Add(76*day), fortnight),
 		"rotated, and it never expires": {
 			policy: before,
-			basis:  ofRotation(account.RotationBasis{PasswordCurrentSince: accounttest.Start, PasswordSetAt: accounttest.Start.Add(-90 * day)}),
+			basis:  ofRotation(account.NextRotationInput{PasswordCurrentSince: accounttest.Start, PasswordSetAt: accounttest.Start.Add(-90 * day)}),
 			now:    accounttest.Start,
 		},
 		"rotated, and the directory is slow": early(rotationCase{
@@ -292,7 +294,7 @@ func TestNextRotationBeforeExpiry(t *testing.T) {
 		}, accounttest.Start.Add(account.MaxPeriod/2), account.MaxPeriod/2),
 		"set when time began": early(rotationCase{
 			policy: before,
-			basis: account.RotationBasis{
+			basis: account.NextRotationInput{
 				PasswordCurrentSince: accounttest.Start, PasswordSetAt: time.Unix(-1<<40, 0), Expiry: accounttest.Start.Add(90 * day),
 			},
 			now: accounttest.Start,
@@ -311,12 +313,12 @@ func TestNextRotationBeforeExpiry(t *testing.T) {
 // window.
 func TestNextRotationAfterFutureTimestamp(t *testing.T) {
 	t.Parallel()
-	ahead := account.RotationBasis{PasswordCurrentSince: accounttest.Start.Add(5 * 365 * account.Day), MadeCurrentByRotation: true}
+	ahead := account.NextRotationInput{PasswordCurrentSince: accounttest.Start.Add(5 * 365 * account.Day), MadeCurrentByRotation: true}
 	ahead.PasswordSetAt, ahead.Expiry = ahead.PasswordCurrentSince, ahead.PasswordCurrentSince.Add(90*account.Day)
 	paused := ahead
 	paused.NotBefore = accounttest.Start.Add(time.Hour)
-	bit := account.RotationBasis{PasswordCurrentSince: accounttest.Start.Add(5 * time.Minute)}
-	bitMore := account.RotationBasis{PasswordCurrentSince: accounttest.Start.Add(5*time.Minute + 1)}
+	bit := account.NextRotationInput{PasswordCurrentSince: accounttest.Start.Add(5 * time.Minute)}
+	bitMore := account.NextRotationInput{PasswordCurrentSince: accounttest.Start.Add(5*time.Minute + 1)}
 	disabled := rotatingEvery(account.Day)
 	disabled.DisableAutomatedRotation = true
 

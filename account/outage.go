@@ -27,7 +27,7 @@ func (s Snapshot) RefusalOnset(now time.Time) (RefusalOnset, bool) {
 	if !refusal.Charged || lastLogin.IsZero() || explained {
 		return RefusalOnset{}, false
 	}
-	return RefusalOnset{Subject: s.Integration.Subject(), LastLogin: lastLogin, FirstRefusal: refusal.first}, true
+	return RefusalOnset{Subject: s.Integration.Subject(), LastLogin: lastLogin, FirstRefusal: refusal.firstRefusedAt}, true
 }
 
 func (o RefusalOnset) overlaps(other RefusalOnset) bool {

@@ -29,7 +29,7 @@ func TestOutageEnded(t *testing.T) {
 	neverWorked := rejectedAt(90, 150)
 	neverWorked.Record.LastSuccess = time.Time{}
 	expired := rejectedAt(90, 150)
-	expired.Integration.PasswordSet = minute(200).Add(-90 * account.Day)
+	expired.Integration.PasswordSetAt = minute(200).Add(-90 * account.Day)
 
 	for name, tt := range map[string]struct {
 		user  account.Snapshot

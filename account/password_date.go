@@ -37,9 +37,9 @@ type PasswordDateInput struct {
 	PreviousSetAt    time.Time    // the date of the password before the stored one, or zero
 	RecalledDate     time.Time    // the earlier date of a password that was stored before and is stored again, or zero
 
-	StatedSetAt time.Time // the password_set_time that was sent; zero if it is missing or empty
-	ResetToNow  bool      // password_set_time is null
-	OnlyDate    bool      // the request changes no field other than password_set_time
+	StatedSetAt     time.Time // the password_set_time that was sent; zero if it is missing or empty
+	ResetToNow      bool      // password_set_time is null
+	ChangesOnlyDate bool      // the request changes no field other than password_set_time
 }
 
 // A DateRemark says how a password's date was chosen, in the cases that an operator should be told about.
@@ -75,11 +75,11 @@ func (r PasswordDateInput) Date(now time.Time) (PasswordDate, DateRemark) {
 		return r.Stored, NoRemark
 	case r.isSamePasswordAndAccount() && r.Stored.Source == DateFromEngine && predatesStored: // The engine set the password after the stated date.
 		return r.Stored, OwnDateKept
-	case r.isSamePasswordAndAccount() && !r.OnlyDate && r.StatedSetAt.After(r.Stored.SetAt): // The same password gets a later date.
+	case r.isSamePasswordAndAccount() && !r.ChangesOnlyDate && r.StatedSetAt.After(r.Stored.SetAt): // The same password gets a later date.
 		return stated, MadeYounger
 	case !r.AccountChanged && now.Sub(r.StatedSetAt) < Day: // A date less than a day ago is believed, since a password can change twice a day.
 		return stated, NoRemark
-	case repeated, r.predatesPrevious() && !r.OnlyDate: // The date belongs to an earlier password.
+	case repeated, r.predatesPrevious() && !r.ChangesOnlyDate: // The date belongs to an earlier password.
 		date, _ := r.defaultDate(now)
 		return date, StaleIgnored
 	case r.predatesPrevious(), replacesStored && predatesStored: // The password may really be older, as after a pod's refresh.
@@ -121,7 +121,7 @@ func (p Passwords) DateInputFor(password secret.Value) PasswordDateInput {
 	switch {
 	case password.Equal(p.Stored):
 		r.RelationToStored = SamePassword
-	case !p.StoredPasswordWorked && !p.Generated:
+	case !p.StoredPasswordEverWorked && !p.Generated:
 		r.RelationToStored = CorrectedPassword
 		if password.Equal(p.Previous) { // Oracle may never have had the stored password, so the previous password keeps its date
 			r.RecalledDate = p.PreviousSetAt

@@ -9,7 +9,7 @@ import (
 
 // NextPasswordCheckAt returns the time of the next password check, or zero if there is none.
 func (s Snapshot) NextPasswordCheckAt(now time.Time) time.Time {
-	if s.Integration.NoPassword || s.PasswordChecksSuspended() {
+	if s.Integration.NoPassword || s.PasswordChecksAwaitTokens() {
 		return time.Time{}
 	}
 
@@ -108,7 +108,7 @@ func (s Snapshot) earlyCheckAfterUnlock(slot time.Time) time.Time {
 // incomplete until a check succeeds. The delay starts at a minute and doubles.
 func (s Snapshot) earlyFirstCheckRetry(slot time.Time) time.Time {
 	r := s.EffectiveRecord()
-	if !s.Integration.Rotation.StoredPasswordWorked || r.LastLoginResult != LoginNever || r.InconclusiveCheckCount == 0 {
+	if !s.Integration.Rotation.StoredPasswordEverWorked || r.LastLoginResult != LoginNever || r.InconclusiveCheckCount == 0 {
 		return slot
 	}
 

@@ -44,7 +44,7 @@ func (s Snapshot) expiredPasswordIsStored(status oracle.UserStatus, now time.Tim
 		return false
 	}
 	refusal := s.Refusal()
-	refusedEarly := refusal.Charged && refusal.first.Before(s.Expiry().Add(-Day))
+	refusedEarly := refusal.Charged && refusal.firstRefusedAt.Before(s.Expiry().Add(-Day))
 	return status.Expired == oracle.Yes || !refusedEarly
 }
 
@@ -60,5 +60,5 @@ func (s Snapshot) RefusalBlocksRotation(now time.Time) bool {
 // would confirm it.
 func (s Snapshot) ReplacedInOracle() bool {
 	status, _ := s.Ledger.FreshStatus()
-	return s.setElsewhere() || (s.Ledger.PasswordDateChanged(status) && s.Integration.Rotation.StoredPasswordWorked)
+	return s.refusedAfterOutsideChange() || (s.Ledger.PasswordDateChanged(status) && s.Integration.Rotation.StoredPasswordEverWorked)
 }

@@ -35,7 +35,7 @@ func (s Snapshot) PasswordState(now time.Time) PasswordState {
 	}
 
 	s = s.WithoutEndedLock(now)
-	if _, unable := observedProblem(s, s.EffectiveRecord(), now); unable || s.Refusal().Refused {
+	if _, unable := observedProblem(s, s.EffectiveRecord(), now); unable || s.Refusal().StoredPasswordRefused {
 		return PasswordRefused
 	}
 	return PasswordUsable

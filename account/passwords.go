@@ -13,10 +13,10 @@ type Passwords struct {
 	Username      string
 	LoginRevision int64        // changes with every setting that affects this user's login
 	Stored        secret.Value // the password believed to be valid
-	// StoredPasswordWorked is set once Oracle has accepted Stored. AnyPasswordWorked is set once Oracle has accepted any password stored
-	// for this user and server. Rotation requires AnyPasswordWorked; otherwise the author of an integration could take over any user.
-	StoredPasswordWorked bool
-	AnyPasswordWorked    bool
+	// StoredPasswordEverWorked is set once Oracle has accepted Stored. AnyPasswordEverWorked is set once Oracle has accepted any password stored
+	// for this user and server. Rotation requires AnyPasswordEverWorked; otherwise the author of an integration could take over any user.
+	StoredPasswordEverWorked bool
+	AnyPasswordEverWorked    bool
 	// Previous is the most recent earlier password that is known to have worked.
 	Previous      secret.Value
 	PreviousSetAt time.Time // when Previous was set, if known
@@ -33,9 +33,9 @@ type Candidate struct {
 	// GeneratedUnserved marks a password that the engine generated, and that applications never got or that never worked while it was
 	// stored. A later rotation may reuse only such candidates, so that an operator cannot choose the password that a rotation sets.
 	GeneratedUnserved bool
-	// Acknowledged is set if Oracle confirmed that it set this password. The candidate is then kept until a day after Oracle accepts a
+	// ConfirmedByOracle is set if Oracle confirmed that it set this password. The candidate is then kept until a day after Oracle accepts a
 	// login with another password.
-	Acknowledged bool
+	ConfirmedByOracle bool
 }
 
 const (
@@ -52,12 +52,12 @@ func (p Passwords) withNewPassword(password secret.Value, verified, now time.Tim
 	loggedIn := !verified.IsZero()
 
 	p.Stored = password
-	p.StoredPasswordWorked = false
+	p.StoredPasswordEverWorked = false
 	p.SetAt = now
 	p.SetByUs = true
 	p.Generated = true
 	p.LoginRevision = revision
-	p = p.withServedKeptAsCandidate(password) // if the new password was a candidate, it remains one
+	p = p.withStoredKeptIfCandidate(password) // if the new password was a candidate, it remains one
 	if loggedIn {
 		p = p.AfterAcceptedLogin(verified)
 	}
@@ -69,13 +69,13 @@ func (p Passwords) withNewPassword(password secret.Value, verified, now time.Tim
 
 	switch {
 	case old.Stored.Equal(password): // There is no old password to keep.
-	case old.StoredPasswordWorked:
+	case old.StoredPasswordEverWorked:
 		p.Previous = old.Stored
 		p.PreviousSetAt = old.SetAt
 	default:
 		// Until a login verifies the new password, Oracle may still have the old generated password, so its candidate must not expire.
 		keepUntilLogin := old.Generated && !loggedIn
-		p = p.withCandidate(Candidate{Password: old.Stored, SendDeadline: now, GeneratedUnserved: old.Generated, Acknowledged: keepUntilLogin})
+		p = p.withCandidate(Candidate{Password: old.Stored, SendDeadline: now, GeneratedUnserved: old.Generated, ConfirmedByOracle: keepUntilLogin})
 	}
 	return p
 }
@@ -101,12 +101,12 @@ func (p Passwords) atCandidateLimit(now time.Time) bool {
 // password is valid, so expired candidates can now be dropped safely. Candidates that Oracle had confirmed setting expire candidateLife
 // from now.
 func (p Passwords) AfterAcceptedLogin(now time.Time) Passwords {
-	p.StoredPasswordWorked = true
-	p.AnyPasswordWorked = true
+	p.StoredPasswordEverWorked = true
+	p.AnyPasswordEverWorked = true
 	p.Candidates = slices.DeleteFunc(slices.Clone(p.Candidates), func(c Candidate) bool { return c.expired(now) })
 	for i, c := range p.Candidates {
-		if c.Acknowledged {
-			p.Candidates[i].Acknowledged = false
+		if c.ConfirmedByOracle {
+			p.Candidates[i].ConfirmedByOracle = false
 			p.Candidates[i].SendDeadline = now
 		}
 	}
@@ -135,9 +135,9 @@ func (p Passwords) withStoredAsCandidate(deadline time.Time) Passwords {
 	return p
 }
 
-// withServedKeptAsCandidate updates Candidates after password has become the stored password. If password is a candidate, it remains one, because
+// withStoredKeptIfCandidate updates Candidates after password has become the stored password. If password is a candidate, it remains one, because
 // a delayed request could set it again.
-func (p Passwords) withServedKeptAsCandidate(password secret.Value) Passwords {
+func (p Passwords) withStoredKeptIfCandidate(password secret.Value) Passwords {
 	at := slices.IndexFunc(p.Candidates, func(c Candidate) bool { return c.Password.Equal(password) })
 	if at < 0 {
 		return p
@@ -145,8 +145,8 @@ func (p Passwords) withServedKeptAsCandidate(password secret.Value) Passwords {
 	return p.withStoredAsCandidate(p.Candidates[at].SendDeadline)
 }
 
-// OtherCandidates returns the candidates that are not the stored password, the newest first.
-func (p Passwords) OtherCandidates() []Candidate {
+// CandidatesExceptStored returns the candidates that are not the stored password, the newest first.
+func (p Passwords) CandidatesExceptStored() []Candidate {
 	return newestFirst(candidatesWithout(p.Candidates, p.Stored))
 }
 
@@ -172,7 +172,7 @@ func (p Passwords) hasFutureTimestamps(now time.Time) bool {
 
 // expired reports whether the candidate has expired. An expired candidate is dropped once Oracle accepts another password.
 func (c Candidate) expired(now time.Time) bool {
-	return !c.Acknowledged && now.After(c.SendDeadline.Add(candidateLife))
+	return !c.ConfirmedByOracle && now.After(c.SendDeadline.Add(candidateLife))
 }
 
 // acknowledgedCandidateLife is the nominal lifetime of a candidate that Oracle confirmed setting. Such a candidate starts to expire only
@@ -189,7 +189,7 @@ func CandidatesFullUntil(candidates []Candidate) time.Time {
 }
 
 func (c Candidate) discardAt() time.Time {
-	if c.Acknowledged {
+	if c.ConfirmedByOracle {
 		return c.SendDeadline.Add(acknowledgedCandidateLife)
 	}
 	return c.SendDeadline.Add(candidateLife)

@@ -20,9 +20,9 @@ func (s Snapshot) PasswordLoginsEnded() bool {
 	switch {
 	case !refusal.Charged, refusal.OnlyReported(): // the engine must have seen the refusal
 		return false
-	case !s.tokenWorkedAround(refusal.last):
+	case !s.tokenWorkedNearOrAfter(refusal.lastRefusedAt):
 		return false
-	case s.Ledger.ShowsProblem(), s.setElsewhere(): // the directory explains the refusal
+	case s.Ledger.ShowsProblem(), s.refusedAfterOutsideChange(): // the directory explains the refusal
 		return false
 	case s.otherUserLoginSinceRefusal():
 		return false
@@ -35,7 +35,7 @@ func (s Snapshot) PasswordLoginsEnded() bool {
 		return false
 	}
 
-	return !s.PasswordExpired(refusal.last)
+	return !s.PasswordExpired(refusal.lastRefusedAt)
 }
 
 // PasswordLoginsMayHaveEnded reports whether the end of password logins may be why Oracle rejects a user who has no signer. Without a token
@@ -47,29 +47,29 @@ func (s Snapshot) PasswordLoginsMayHaveEnded(now time.Time) bool {
 // SuspectsPasswordLoginsEnded reports whether password_end_date is near or has passed, and the end of password logins may be why Oracle
 // rejects the user, who may have a signer. If the user's tokens fail as well, a problem with the account is the likelier cause.
 func (s Snapshot) SuspectsPasswordLoginsEnded(now time.Time) bool {
-	if s.NearPasswordLoginsEnd(now) && s.PasswordLoginsEnded() {
+	if s.NearOrPastPasswordLoginsEnd(now) && s.PasswordLoginsEnded() {
 		return true
 	}
 	return (s.Token == nil || s.TokenRecord().LastLoginResult == LoginAccepted) && s.rejectedNearDeadline(now)
 }
 
-// NewPasswordLikelyRefused reports whether Oracle would probably reject a new password too, because it seems to have ended password logins. It is
+// AnyPasswordLikelyRefused reports whether Oracle would probably reject a new password too, because it seems to have ended password logins. It is
 // false before password_end_date, when that cause is too unlikely to justify withholding a rotation.
-func (s Snapshot) NewPasswordLikelyRefused(now time.Time) bool {
+func (s Snapshot) AnyPasswordLikelyRefused(now time.Time) bool {
 	return s.PastPasswordLoginsEnd(now) && s.SuspectsPasswordLoginsEnded(now)
 }
 
 // rejectedNearDeadline reports whether password_end_date is near or has passed, Oracle rejects the stored password or that of an unfinished
 // rotation, and nothing points to another cause.
 func (s Snapshot) rejectedNearDeadline(now time.Time) bool {
-	if !s.NearPasswordLoginsEnd(now) {
+	if !s.NearOrPastPasswordLoginsEnd(now) {
 		return false
 	}
 
 	r := s.Integration.Rotation
 	rejected := s
 	switch {
-	case s.Refusal().Refused:
+	case s.Refusal().StoredPasswordRefused:
 	case r.NewPasswordRefusals > 0:
 		rejected = s.AccountToRotate()
 	default:
@@ -78,12 +78,12 @@ func (s Snapshot) rejectedNearDeadline(now time.Time) bool {
 
 	// The logins of a rotation are not charged to the stored password, so their rejection is dated by the start of the hold.
 	l := rejected.WithoutEndedLock(now).Ledger
-	since := cmp.Or(rejected.Refusal().first, lockout.HoldOf(l, s.Policy.Limits, now).FirstFailedLoginAt)
+	since := cmp.Or(rejected.Refusal().firstRefusedAt, lockout.HoldOf(l, s.Policy.Limits, now).FirstFailedLoginAt)
 	setByRotation := rejected.Integration.Rotation.IsStandbyAccount == r.Pair && (r.NewPasswordRefusals > 0 || r.Error == NotProved)
 	switch {
 	case !l.RefusedSince(l.UnblockedAt): // an unlock has followed the rejection
 		return false
-	case l.ShowsProblem(), rejected.setElsewhere() && !setByRotation: // the directory explains the rejection
+	case l.ShowsProblem(), rejected.refusedAfterOutsideChange() && !setByRotation: // the directory explains the rejection
 		return false
 	}
 	return !s.PodPasswordLoginAt.After(since) && !rejected.directoryPasswordWorkedAfter(since)
@@ -95,8 +95,8 @@ func (s Snapshot) directoryPasswordWorkedAfter(at time.Time) bool {
 	return s.Integration.DirectoryKind == oracle.FusionDirectory && observed.After(at)
 }
 
-// tokenWorkedAround reports whether a token worked after the given time, or shortly before it with no refusal since.
-func (s Snapshot) tokenWorkedAround(at time.Time) bool {
+// tokenWorkedNearOrAfter reports whether a token worked after the given time, or shortly before it with no refusal since.
+func (s Snapshot) tokenWorkedNearOrAfter(at time.Time) bool {
 	token := s.TokenRecord()
 	return token.LastSuccess.After(at) || (token.LastLoginResult == LoginAccepted && !token.LastSuccess.Before(at.Add(-keyRetryDelay)))
 }
@@ -110,33 +110,33 @@ func (s Snapshot) PastPasswordLoginsEnd(at time.Time) bool {
 // weeks before production.
 const passwordLoginsEndMargin = 30 * Day
 
-// NearPasswordLoginsEnd reports whether the end of password logins, announced for the date end, may explain a rejection at the given time.
+// NearOrPastPasswordLoginsEnd reports whether the end of password logins, announced for the date end, may explain a rejection at the given time.
 // That is so from end on, and within passwordLoginsEndMargin before it unless the password has expired, which is then the likelier cause.
-func NearPasswordLoginsEnd(end time.Time, expired bool, at time.Time) bool {
+func NearOrPastPasswordLoginsEnd(end time.Time, expired bool, at time.Time) bool {
 	return reached(end, at) || (!end.IsZero() && !expired && !at.Before(end.Add(-passwordLoginsEndMargin)))
 }
 
-// NearPasswordLoginsEnd reports whether the end of password logins, announced for the mount's password_end_date, may explain a rejection of
+// NearOrPastPasswordLoginsEnd reports whether the end of password logins, announced for the mount's password_end_date, may explain a rejection of
 // the stored password at the given time.
-func (s Snapshot) NearPasswordLoginsEnd(at time.Time) bool {
-	return NearPasswordLoginsEnd(s.PasswordLoginsEndAt, s.PasswordExpired(at), at)
+func (s Snapshot) NearOrPastPasswordLoginsEnd(at time.Time) bool {
+	return NearOrPastPasswordLoginsEnd(s.PasswordLoginsEndAt, s.PasswordExpired(at), at)
 }
 
 // otherUserLoginSinceRefusal reports whether another user has logged in to the pod by password since this password was first refused.
 func (s Snapshot) otherUserLoginSinceRefusal() bool {
 	refusal := s.Refusal()
-	return refusal.Charged && s.PodPasswordLoginAt.After(refusal.first)
+	return refusal.Charged && s.PodPasswordLoginAt.After(refusal.firstRefusedAt)
 }
 
 // endedLoginsRetryAt returns when to retry the password after Oracle seems to have turned off password logins. A locked account has the
 // same symptoms, so the retry waits until even the longest lock would have expired.
 func (s Snapshot) endedLoginsRetryAt() time.Time {
-	return s.Refusal().last.Add(lockout.LongestLock + clock.MaxStep + s.Policy.UnlockDelay)
+	return s.Refusal().lastRefusedAt.Add(lockout.LongestLock + clock.MaxStep + s.Policy.UnlockDelay)
 }
 
-// PasswordChecksSuspended reports whether Oracle seems to have turned off password logins and now refuses the user's tokens too. The
+// PasswordChecksAwaitTokens reports whether Oracle seems to have turned off password logins and now refuses the user's tokens too. The
 // account may be locked in that case, so the password is not checked until tokens work again.
-func (s Snapshot) PasswordChecksSuspended() bool {
+func (s Snapshot) PasswordChecksAwaitTokens() bool {
 	return s.PasswordLoginsEnded() && s.userTokenRefused()
 }
 

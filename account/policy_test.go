@@ -155,7 +155,7 @@ func TestExpiry(t *testing.T) {
 
 	for name, test := range tests {
 		one := accounttest.Snapshot()
-		one.Policy.PasswordMaxAge, one.Integration.PasswordSet = test.age, test.set
+		one.Policy.PasswordMaxAge, one.Integration.PasswordSetAt = test.age, test.set
 		if got := one.Expiry(); !got.Equal(test.end) {
 			t.Errorf("%s: %v, want %v", name, got, test.end)
 		}

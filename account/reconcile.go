@@ -71,7 +71,7 @@ func (c Credential) PasswordFor(o ReconcileOptions) secret.Value {
 		return passwords.Stored
 	}
 
-	if candidates := passwords.OtherCandidates(); len(candidates) > 0 {
+	if candidates := passwords.CandidatesExceptStored(); len(candidates) > 0 {
 		return candidates[0].Password
 	}
 	return secret.Value{}

@@ -95,12 +95,12 @@ func (r Record) withAccepted(i Integration, f oracle.SurveyResult, leastPrivileg
 	return r
 }
 
-// withFailure returns the record after a check without a usable answer. The result of the last login stays.
-func (r Record) withFailure(i Integration, f oracle.SurveyResult) Record {
+// afterInconclusiveCheck returns the record after a check without a usable answer. The result of the last login stays.
+func (r Record) afterInconclusiveCheck(i Integration, f oracle.SurveyResult) Record {
 	selected, _ := splitFindings(i, f.Modules)
 
 	r.InconclusiveCheckCount++
-	r.FailureReason = causeOf(f, selected)
-	r.FailureDetail = CauseText(f)
+	r.FailureReason = unverifiedLoginReason(f, selected)
+	r.FailureDetail = SurveyFailureText(f)
 	return r
 }

@@ -10,14 +10,14 @@ import (
 
 // A Refusal says whether Oracle refuses an account's stored password, and what the ledger knows about that.
 type Refusal struct {
-	// Refused is set if Oracle refused the stored password and has not accepted it since. status/ and creds/ both show it.
-	Refused bool
+	// StoredPasswordRefused is set if Oracle refused the stored password and has not accepted it since. status/ and creds/ both show it.
+	StoredPasswordRefused bool
 	// Charged is set while the ledger holds a refused login with the stored password. After an unlock or a reset of Oracle's count, the
 	// ledger may hold none although Refused is set, and the password is then worth another login.
-	Charged         bool
-	first, last     time.Time         // the times of the first and last charges that refused the stored password
-	firstReportedBy *lockout.Reporter // the first application that reported a refusal, or nil if the engine has seen one itself
-	inRotation      bool              // only the login of an unfinished rotation was refused, which may mean that Oracle applies the change late
+	Charged                       bool
+	firstRefusedAt, lastRefusedAt time.Time         // the times of the first and last charges that refused the stored password
+	firstReportedBy               *lockout.Reporter // the first application that reported a refusal, or nil if the engine has seen one itself
+	onlyRotationLoginRefused      bool              // only the login of an unfinished rotation was refused, which may mean that Oracle applies the change late
 }
 
 // Refusal returns whether Oracle refuses the stored password, judged from both the record and the ledger. The record alone is not enough:
@@ -31,10 +31,10 @@ func (s Snapshot) Refusal() Refusal {
 	r := s.refusalFromCharges()
 	switch {
 	case r.Charged, s.refusalRecorded(), s.storedDespiteRefusal():
-		r.Refused = true
+		r.StoredPasswordRefused = true
 	case s.servedNewPasswordRefused():
-		r.Refused = true
-		r.inRotation = true
+		r.StoredPasswordRefused = true
+		r.onlyRotationLoginRefused = true
 	}
 	return r
 }
@@ -48,11 +48,11 @@ func (s Snapshot) refusalFromCharges() Refusal {
 			continue
 		}
 
-		if !r.Charged || c.Time.Before(r.first) {
-			r.first = c.Time
+		if !r.Charged || c.Time.Before(r.firstRefusedAt) {
+			r.firstRefusedAt = c.Time
 		}
 		r.Charged = true
-		r.last = c.Time
+		r.lastRefusedAt = c.Time
 		r.firstReportedBy = cmp.Or(r.firstReportedBy, c.Reporter)
 		byEngine = byEngine || c.Reporter == nil
 	}
@@ -107,7 +107,7 @@ func (s Snapshot) refusedBeforeEdit() bool {
 // password of another entry with the same user.
 func (s Snapshot) storedDespiteRefusal() bool {
 	r := s.Integration.Rotation
-	return s.Ledger.WroteRejectedPassword && !r.NewPasswordServed && !r.StoredPasswordWorked
+	return s.Ledger.WroteRejectedPassword && !r.NewPasswordServed && !r.StoredPasswordEverWorked
 }
 
 // servedNewPasswordRefused reports whether applications already read a rotation's new password, and Oracle refused the login that should verify it.
@@ -119,14 +119,14 @@ func (s Snapshot) servedNewPasswordRefused() bool {
 // StillRefusedAfterRelease reports whether Oracle refuses the stored password or the token, and also refused it after an
 // operator released the account.
 func (s Snapshot) StillRefusedAfterRelease() bool {
-	if s.Refusal().Refused {
+	if s.Refusal().StoredPasswordRefused {
 		return s.Ledger.ReleaseLoginRefused()
 	}
 	return s.TokenRecord().LastLoginResult == LoginRefused && s.Ledger.HasRefusedReleaseToken()
 }
 
 // FirstRefusedAt returns the time of the first refusal of the stored password that is in the ledger, or zero if there is none.
-func (r Refusal) FirstRefusedAt() time.Time { return r.first }
+func (r Refusal) FirstRefusedAt() time.Time { return r.firstRefusedAt }
 
 // OnlyReported reports whether the password counts as refused only because applications reported a refusal, which the engine
 // has not seen itself.

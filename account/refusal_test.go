@@ -34,13 +34,13 @@ func TestRefusal(t *testing.T) {
 		"mistyped and not stored": {recorded: account.LoginAccepted, ledger: refused(lockout.Subject{}, now)},
 		"stored anyway":           {ledger: storedAnyway, refused: true, charged: true},
 		"stored, then rotated":    {ledger: storedAnyway, rotation: account.RotationStatus{Phase: account.PhaseUnverified, NewPasswordServed: true}},
-		"stored by another entry": {recorded: account.LoginAccepted, ledger: storedAnyway, rotation: account.RotationStatus{StoredPasswordWorked: true}},
+		"stored by another entry": {recorded: account.LoginAccepted, ledger: storedAnyway, rotation: account.RotationStatus{StoredPasswordEverWorked: true}},
 	} {
 		s := account.Snapshot{
 			Integration: account.Integration{ID: "gl", LoginRevision: 2, CredentialStoredAt: stored, Rotation: tt.rotation},
 			Policy:      account.DefaultPolicy(), Record: account.Record{Subject: current, LastLoginResult: tt.recorded}, Ledger: tt.ledger, HostAllowed: true,
 		}
-		if got := s.Refusal(); got.Refused != tt.refused || got.Charged != tt.charged {
+		if got := s.Refusal(); got.StoredPasswordRefused != tt.refused || got.Charged != tt.charged {
 			t.Errorf("%s: got %+v", name, got)
 		}
 
@@ -85,12 +85,12 @@ func TestRefusalWithRecordOfEarlierRevision(t *testing.T) {
 		}
 		tt.change(&s)
 
-		if got := s.Refusal().Refused; got != tt.refused {
+		if got := s.Refusal().StoredPasswordRefused; got != tt.refused {
 			t.Errorf("%s: refused is %t, want %t", name, got, tt.refused)
 		}
 
 		s.Record = s.RecordWithSlotAdvancedIfDue(now)
-		if got := s.Refusal().Refused; got != tt.refused {
+		if got := s.Refusal().StoredPasswordRefused; got != tt.refused {
 			t.Errorf("%s: after a token check has stored the record, refused is %t, want %t", name, got, tt.refused)
 		}
 	}
@@ -100,7 +100,7 @@ func TestRefusalOfServedPasswordLeavesRotationUnverified(t *testing.T) {
 	t.Parallel()
 	s, now := accounttest.Snapshot(), accounttest.Start.Add(time.Hour)
 	s.Integration.Rotation = account.RotationStatus{Phase: account.PhaseUnverified, NewPasswordServed: true, NewPasswordRefusals: 1}
-	refused, reason, creds := s.Refusal().Refused, account.Judge(s, now).Reason, s.PasswordState(now)
+	refused, reason, creds := s.Refusal().StoredPasswordRefused, account.Judge(s, now).Reason, s.PasswordState(now)
 	if !refused || reason != account.ReasonUnverified || creds != account.PasswordRefused {
 		t.Errorf("refused is %t, the reason %s, and the password %s", refused, reason, creds)
 	}

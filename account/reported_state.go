@@ -23,7 +23,7 @@ type ReportedState struct {
 func StateAt(s Snapshot, now time.Time) (ReportedState, Verdict) {
 	reported := advanceReportedState(s, now, func(ReportedState, time.Time) {})
 	verdict := judgeForHistory(s, now)
-	reported = reported.withVerdict(verdict, s.inputsModifiedAt(now))
+	reported = reported.withVerdict(verdict, s.settingsOrLedgerChangedAt(now))
 	if s.StorageFailing {
 		verdict = Judge(s, now)
 	}
@@ -36,8 +36,8 @@ func judgeForHistory(s Snapshot, now time.Time) Verdict {
 	return Judge(s, now)
 }
 
-// inputsModifiedAt returns when the settings or ledgers last changed, capped at now.
-func (s Snapshot) inputsModifiedAt(now time.Time) time.Time {
+// settingsOrLedgerChangedAt returns when the settings or ledgers last changed, capped at now.
+func (s Snapshot) settingsOrLedgerChangedAt(now time.Time) time.Time {
 	at := clock.Later(s.settingsModifiedAt(), s.Ledger.LastChargeOrLookupAt())
 	if s.Standby != nil {
 		at = clock.Later(at, s.Standby.Ledger.LastChargeOrLookupAt())
@@ -46,7 +46,7 @@ func (s Snapshot) inputsModifiedAt(now time.Time) time.Time {
 }
 
 func (s Snapshot) settingsModifiedAt() time.Time {
-	return clock.Later(clock.Later(s.Policy.Modified, s.ConfigModified), s.Integration.Modified)
+	return clock.Later(clock.Later(s.Policy.Modified, s.MountConfigModifiedAt), s.Integration.Modified)
 }
 
 // advanceReportedState advances the stored state to now. It calls note for each change caused by the passage of time, such
@@ -99,7 +99,7 @@ func (r ReportedState) withVerdict(v Verdict, at time.Time) ReportedState {
 
 // changesAt returns the next time at which the verdict may change without a check or write, or zero.
 func changesAt(s Snapshot, v Verdict, now time.Time) time.Time {
-	_, windowCloses := s.windowAfterFailure(now)
+	_, windowCloses := s.latestWindowIfFailing(now)
 	instants := []time.Time{
 		windowCloses,
 		s.standbyExpiryWarnFrom(),
@@ -108,7 +108,7 @@ func changesAt(s Snapshot, v Verdict, now time.Time) time.Time {
 		s.Ledger.LockEnds(),
 		s.ExpiryWarnFrom(),
 		s.Expiry(),
-		s.DirectoryPassword.WarnFrom,
+		s.DirectoryPasswordExpiry.WarnFrom,
 		s.Ledger.UnlockDelayEnds(s.Policy.Limits), // the advice changes then
 		s.Integration.Rotation.unconfirmedWarnFrom(),
 	}

@@ -94,7 +94,7 @@ func TestRotationResumesAt(t *testing.T) {
 		"unresolved, both passwords refused": {unresolved, bothRefused, false, never},
 
 		"deadline far in the future":  {sentUntil(30 * day), clean, false, day},
-		"start far in the future":     {rotation{Phase: account.PhasePrepared, Begun: at(30 * day)}, clean, false, day},
+		"start far in the future":     {rotation{Phase: account.PhasePrepared, BeganAt: at(30 * day)}, clean, false, day},
 		"backoff far in the future":   {waiting(unverified, 30*day), clean, false, begun},
 		"deadline five minutes ahead": {sentUntil(day + 5*time.Minute), clean, false, day + 5*time.Minute + 5*time.Second},
 	}
@@ -104,9 +104,9 @@ func TestRotationResumesAt(t *testing.T) {
 		s.Ledger = tt.ledger
 		s.Record.NextCheckSlot = at(slot)
 		r := tt.rotation
-		r.Method, r.AnyPasswordWorked, r.StoredPasswordWorked = account.MethodDirectory, true, true
-		if r.Begun.IsZero() {
-			r.Begun = at(begun)
+		r.Method, r.AnyPasswordEverWorked, r.StoredPasswordEverWorked = account.MethodDirectory, true, true
+		if r.BeganAt.IsZero() {
+			r.BeganAt = at(begun)
 		}
 
 		s.Integration.Rotation = r
@@ -146,7 +146,7 @@ func TestResumeAtUsesStandbyLedger(t *testing.T) {
 	pair := func(phase account.RotationPhase, current, standby lockout.Ledger) account.Snapshot {
 		rotating := func(s *account.Snapshot) {
 			s.Integration.Rotation = account.RotationStatus{
-				Method: account.MethodDirectory, Phase: phase, Begun: begun, SendDeadline: begun, AnyPasswordWorked: true, StoredPasswordWorked: true,
+				Method: account.MethodDirectory, Phase: phase, BeganAt: begun, SendDeadline: begun, AnyPasswordEverWorked: true, StoredPasswordEverWorked: true,
 			}
 			s.Record.NextCheckSlot = now.Add(17 * time.Minute)
 		}
@@ -204,7 +204,7 @@ func TestCheckIsRetriedSoonAfterRotation(t *testing.T) {
 
 	for name, tt := range tests {
 		s := accounttest.Snapshot()
-		s.Integration.Rotation.StoredPasswordWorked = tt.loggedIn
+		s.Integration.Rotation.StoredPasswordEverWorked = tt.loggedIn
 		s.Record.LastLoginResult = tt.login
 		s.Record.InconclusiveCheckCount = tt.failures
 		s.Record.LastCheck = accounttest.Start

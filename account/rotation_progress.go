@@ -92,7 +92,7 @@ func (p RotationProgress) NewPasswordServedSince(now time.Time) time.Time {
 // RetryMayLock reports whether Oracle has refused the new password, and failed logins of applications have left so few attempts that another
 // refusal would lock the account. The guard lets a rotation use the last attempt, but that is justified only for a password that may work.
 func (p RotationProgress) RetryMayLock(l lockout.Ledger) bool {
-	return p.NewPasswordRefusals > 0 && l.AtMaxWithReaderFailures()
+	return p.NewPasswordRefusals > 0 && l.ReaderFailuresExhaustBudget()
 }
 
 // MayBeFromOldBackup reports whether the rotation began so long ago that it may have been restored from a snapshot of Vault's storage, in which

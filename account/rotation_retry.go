@@ -46,9 +46,9 @@ func (r BackoffState) AfterFailure(now time.Time, jitter float64) BackoffState {
 	return r
 }
 
-// Due returns the time of the next attempt, which is never before now, or false if retries have stopped. It ignores a delay above
+// NextAttemptAt returns the time of the next attempt, which is never before now, or false if retries have stopped. It ignores a delay above
 // the maximum, which can only come from a wrong clock.
-func (r BackoffState) Due(now time.Time) (at time.Time, ok bool) {
+func (r BackoffState) NextAttemptAt(now time.Time) (at time.Time, ok bool) {
 	if r.Stopped {
 		return time.Time{}, false
 	}

@@ -19,7 +19,7 @@ func TestRetryBacksOffAndStops(t *testing.T) {
 	now := accounttest.Start
 	for n, want := range []time.Duration{1, 2, 4, 8, 16, 32, 64, 128, 256} {
 		r = r.AfterFailure(now, 1)
-		at, ok := r.Due(now)
+		at, ok := r.NextAttemptAt(now)
 
 		wantRetry := account.BackoffState{Failures: n + 1, NotBefore: now.Add(want * time.Minute)}
 		if diff := cmp.Diff(wantRetry, r); diff != "" {
@@ -32,7 +32,7 @@ func TestRetryBacksOffAndStops(t *testing.T) {
 	}
 
 	r = r.AfterFailure(now, 1)
-	if at, ok := r.Due(now); ok || !at.IsZero() {
+	if at, ok := r.NextAttemptAt(now); ok || !at.IsZero() {
 		t.Errorf("after the last failure: Due = %v, %v, want the zero time, false", at, ok)
 	}
 	if !r.Stopped {
@@ -41,7 +41,7 @@ func TestRetryBacksOffAndStops(t *testing.T) {
 	if r.Failures != account.MaxRotationRetries {
 		t.Errorf("after the last failure: Failures = %d, want %d", r.Failures, account.MaxRotationRetries)
 	}
-	if at, ok := r.Due(now.Add(account.MaxPeriod)); ok {
+	if at, ok := r.NextAttemptAt(now.Add(account.MaxPeriod)); ok {
 		t.Errorf("stopped, it is tried again at %v", at)
 	}
 }
@@ -96,7 +96,7 @@ func TestRetryDue(t *testing.T) {
 		},
 		"a delay that a clock stored that was ahead": {account.BackoffState{Failures: 1, NotBefore: accounttest.Start.Add(longest + 1)}, accounttest.Start},
 	} {
-		if at, ok := test.retry.Due(accounttest.Start); !ok || !at.Equal(test.want) {
+		if at, ok := test.retry.NextAttemptAt(accounttest.Start); !ok || !at.Equal(test.want) {
 			t.Errorf("%s: %v, %v, want %v", name, at, ok, test.want)
 		}
 	}

@@ -13,7 +13,7 @@ type RotationStatus struct {
 	NewPasswordServed    bool // applications read a new password that is not verified yet
 	SendDeadline         time.Time
 	SetRequestCount      int // the number of requests sent to set the new password
-	Begun                time.Time
+	BeganAt              time.Time
 	NewPasswordRefusals  int
 	NewPasswordRefusedAt time.Time
 	Retry                BackoffState // backoff after failed rotations
@@ -22,16 +22,16 @@ type RotationStatus struct {
 	LastRotatedAt        time.Time    // when a rotation last replaced the password
 	Error                RotationFailure
 	Detail               string
-	// AnyPasswordWorked is set once any stored password of this user has worked. StoredPasswordWorked is set once the
+	// AnyPasswordEverWorked is set once any stored password of this user has worked. StoredPasswordEverWorked is set once the
 	// password stored now has worked.
-	AnyPasswordWorked, StoredPasswordWorked bool
-	PasswordGenerated                       bool // the engine generated the stored password
-	UserSharedWithDirectory                 bool // a directory logs in as this user, too
-	Pair                                    bool
-	IsStandbyAccount                        bool
-	Candidates                              int       // the number of candidate passwords, which Oracle may still set
-	CandidatesFullUntil                     time.Time // when there is room for another candidate, or zero if there is room now
-	HasPreviousPassword                     bool
+	AnyPasswordEverWorked, StoredPasswordEverWorked bool
+	PasswordGenerated                               bool // the engine generated the stored password
+	UserSharedWithDirectory                         bool // a directory logs in as this user, too
+	Pair                                            bool
+	IsStandbyAccount                                bool
+	Candidates                                      int       // the number of candidate passwords, which Oracle may still set
+	CandidatesFullUntil                             time.Time // when there is room for another candidate, or zero if there is room now
+	HasPreviousPassword                             bool
 }
 
 // progress returns the fields of the running rotation that determine when it resumes.
@@ -39,7 +39,7 @@ func (r RotationStatus) progress() RotationProgress {
 	return RotationProgress{
 		Phase:                r.Phase,
 		SendDeadline:         r.SendDeadline,
-		Began:                r.Begun,
+		Began:                r.BeganAt,
 		NewPasswordRefusals:  r.NewPasswordRefusals,
 		NewPasswordRefusedAt: r.NewPasswordRefusedAt,
 		SettleBackoff:        r.SettleBackoff,
@@ -65,14 +65,14 @@ func (r RotationStatus) unconfirmedWarnFrom() time.Time {
 	case r.Phase != PhaseSent || r.Pair:
 		return time.Time{}
 	case r.SetRequestCount > 1:
-		return r.Begun
+		return r.BeganAt
 	}
-	sent := clock.Later(r.Begun, r.SendDeadline.Add(-SetTimeout))
+	sent := clock.Later(r.BeganAt, r.SendDeadline.Add(-SetTimeout))
 	return clock.Earlier(sent.Add(confirmTimeout), r.SendDeadline) // when an answer is lost, SendDeadline is moved to that moment
 }
 
-// unconfirmed reports whether the outcome of a single account's password change has been unknown for confirmTimeout.
-func (r RotationStatus) unconfirmed(now time.Time) bool {
+// confirmationOverdue reports whether the outcome of a single account's password change has been unknown for confirmTimeout.
+func (r RotationStatus) confirmationOverdue(now time.Time) bool {
 	from := r.unconfirmedWarnFrom()
 	return !from.IsZero() && !now.Before(from)
 }

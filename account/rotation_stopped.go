@@ -9,10 +9,10 @@ const (
 	earlyRetryDelay = 10 * time.Minute
 )
 
-// rotationStopped reports whether failures have stopped the scheduled rotations, either until an operator acts or until the
+// rotationStoppedByFailures reports whether failures have stopped the scheduled rotations, either until an operator acts or until the
 // next rotation_window.
-func (s Snapshot) rotationStopped(now time.Time) bool {
-	return s.rotates() && (s.Integration.Rotation.Retry.Stopped || s.missedWindow(now))
+func (s Snapshot) rotationStoppedByFailures(now time.Time) bool {
+	return s.canRotateOnSchedule() && (s.Integration.Rotation.Retry.Stopped || s.missedWindow(now))
 }
 
 // missedWindow reports whether a rotation_window has closed after failures, and no rotation has succeeded since.
@@ -24,7 +24,7 @@ func (s Snapshot) missedWindow(now time.Time) bool {
 		return true
 	}
 
-	opens, closes := s.windowAfterFailure(now)
+	opens, closes := s.latestWindowIfFailing(now)
 	if !reached(closes, now) {
 		return false
 	}
@@ -35,9 +35,9 @@ func (s Snapshot) missedWindow(now time.Time) bool {
 	return failedInWindow || retry.Failures >= windowFailures
 }
 
-// windowAfterFailure returns when the latest rotation_window opened and when it closes. Both times are zero if no window has opened since
+// latestWindowIfFailing returns when the latest rotation_window opened and when it closes. Both times are zero if no window has opened since
 // the password was stored, or if the last rotation did not fail.
-func (s Snapshot) windowAfterFailure(now time.Time) (opens, closes time.Time) {
+func (s Snapshot) latestWindowIfFailing(now time.Time) (opens, closes time.Time) {
 	if s.Integration.Rotation.Retry.Failures == 0 || s.Policy.RotationWindow == 0 {
 		return time.Time{}, time.Time{}
 	}

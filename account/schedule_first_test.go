@@ -12,28 +12,28 @@ func TestPeriodRotatesAnOlderPasswordBeforeItExpires(t *testing.T) {
 	t.Parallel()
 	day := func(n int) time.Time { return accounttest.Start.AddDate(0, 0, n) }
 	for name, test := range map[string]struct {
-		basis    account.RotationBasis
+		basis    account.NextRotationInput
 		lead     time.Duration // rotate_before_expiry
 		from, to int           // days after storing
 	}{
-		"a new password":                {basis: account.RotationBasis{Expiry: day(90)}, from: 54, to: 60},
-		"an old password":               {basis: account.RotationBasis{Expiry: day(25)}, from: 21, to: 22},
-		"stored in its last three days": {basis: account.RotationBasis{Expiry: day(2)}, from: 54, to: 60},
+		"a new password":                {basis: account.NextRotationInput{Expiry: day(90)}, from: 54, to: 60},
+		"an old password":               {basis: account.NextRotationInput{Expiry: day(25)}, from: 21, to: 22},
+		"stored in its last three days": {basis: account.NextRotationInput{Expiry: day(2)}, from: 54, to: 60},
 		"a password that never expires": {from: 54, to: 60},
-		"the engine's own password":     {basis: account.RotationBasis{Expiry: day(25), PasswordGenerated: true}, from: 54, to: 60},
-		"with rotate_before_expiry":     {basis: account.RotationBasis{Expiry: day(25)}, lead: account.Day, from: 23, to: 24},
-		"an older standby":              {basis: account.RotationBasis{Expiry: day(25), StandbyExpiry: day(10)}, from: 6, to: 7},
-		"an expired standby":            {basis: account.RotationBasis{Expiry: day(25), StandbyExpiry: day(-1)}, from: 21, to: 22},
+		"the engine's own password":     {basis: account.NextRotationInput{Expiry: day(25), PasswordGenerated: true}, from: 54, to: 60},
+		"with rotate_before_expiry":     {basis: account.NextRotationInput{Expiry: day(25)}, lead: account.Day, from: 23, to: 24},
+		"an older standby":              {basis: account.NextRotationInput{Expiry: day(25), StandbyExpiry: day(10)}, from: 6, to: 7},
+		"an expired standby":            {basis: account.NextRotationInput{Expiry: day(25), StandbyExpiry: day(-1)}, from: 21, to: 22},
 		"the engine's own standby": {
-			basis: account.RotationBasis{PasswordGenerated: true, StandbyExpiry: day(10), StandbyPasswordGenerated: true},
+			basis: account.NextRotationInput{PasswordGenerated: true, StandbyExpiry: day(10), StandbyPasswordGenerated: true},
 			from:  54, to: 60,
 		},
 		"a standby that was just in use": {
-			basis: account.RotationBasis{PasswordGenerated: true, MadeCurrentByRotation: true, StandbyExpiry: day(4)},
+			basis: account.NextRotationInput{PasswordGenerated: true, MadeCurrentByRotation: true, StandbyExpiry: day(4)},
 			from:  2, to: 2,
 		},
 		"a standby that has weeks to live": {
-			basis: account.RotationBasis{PasswordGenerated: true, MadeCurrentByRotation: true, StandbyExpiry: day(25)},
+			basis: account.NextRotationInput{PasswordGenerated: true, MadeCurrentByRotation: true, StandbyExpiry: day(25)},
 			from:  21, to: 22,
 		},
 	} {

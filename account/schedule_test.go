@@ -290,14 +290,14 @@ func TestDueChoosesRotationOrCheck(t *testing.T) {
 			account.ActionCheck,
 		},
 		"no password has logged in": {[]accounttest.Change{func(s *account.Snapshot) {
-			s.Integration.Rotation.AnyPasswordWorked = false
+			s.Integration.Rotation.AnyPasswordEverWorked = false
 		}}, account.ActionCheck},
 		"a directory logs in as the user": {[]accounttest.Change{func(s *account.Snapshot) {
 			s.Integration.Rotation.UserSharedWithDirectory = true
 		}}, account.ActionCheck},
 		"the host is not allowed": {[]accounttest.Change{func(s *account.Snapshot) { s.HostAllowed = false }}, account.ActionCheck},
 		"the directory does not serve it": {
-			[]accounttest.Change{func(s *account.Snapshot) { s.Integration.NotServedErr = account.ErrUserNotAllowed }},
+			[]accounttest.Change{func(s *account.Snapshot) { s.Integration.DirectoryAllowlistErr = account.ErrUserNotAllowed }},
 			account.ActionCheck,
 		},
 		"no rotation by schedule":    {[]accounttest.Change{func(s *account.Snapshot) { s.Policy.RotationPeriod = 0 }}, account.ActionCheck},

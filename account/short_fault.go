@@ -92,10 +92,10 @@ func (h DirectoryHealth) UnreachableFailures(d Directory) FailureSeries {
 // login got no answer, because a second unanswered login would put the directory's account on hold.
 func DirectoryRetry(d Directory, h DirectoryHealth, l lockout.Ledger, p Policy, now time.Time) (at time.Time, onlyPing bool) {
 	at = h.UnreachableFailures(d).confirmationRetryAt()
-	l = l.WithHoldScopedTo(d.ID)
+	l = l.WithHoldScopedToEntry(d.ID)
 
 	switch {
-	case d.Rotating:
+	case d.HasUnsettledRotation:
 		return time.Time{}, false
 	case d.Kind == oracle.FusionDirectory && l.PingFirst && len(l.Charges) > 0:
 		return retryTimeIfAllowed(at, l, p, lockout.ByEngine, now), true

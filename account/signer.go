@@ -28,8 +28,8 @@ type Signer struct {
 
 	AllowedIntegrations []string `json:"allowed_integrations,omitempty"` // name patterns of the integrations that may use the signer; empty allows all
 	Disabled            bool     `json:"disabled,omitempty"`             // applications get no tokens
-	// FirstPodURL is the URL of the first pod that accepted a token. It stays set even if the integration that sent the token is deleted.
-	FirstPodURL string `json:"pod,omitempty"`
+	// FirstAcceptingPodURL is the URL of the first pod that accepted a token. It stays set even if the integration that sent the token is deleted.
+	FirstAcceptingPodURL string `json:"pod,omitempty"`
 
 	Keys   []SigningKey `json:"-"` // the oldest first
 	Health SignerHealth `json:"health,omitzero"`
@@ -61,11 +61,11 @@ func (s Signer) CheckIntegrationAllowed(integration, username, serverURL string)
 // CheckAddressAllowed returns an error if the signer's tokens must not be sent to serverURL. Once a pod has accepted a token, any other server
 // needs its exact host in AllowedServerHosts, because a rogue server could replay tokens against the real pod.
 func (s Signer) CheckAddressAllowed(serverURL string) error {
-	if s.FirstPodURL == "" || s.FirstPodURL == serverURL || listsExactAddress(s.AllowedServerHosts, serverURL) {
+	if s.FirstAcceptingPodURL == "" || s.FirstAcceptingPodURL == serverURL || listsExactAddress(s.AllowedServerHosts, serverURL) {
 		return nil
 	}
 	return fmt.Errorf("the signer's tokens open %s, so %s must be listed exactly in allowed_server_hosts: %s",
-		oracle.Host(s.FirstPodURL), oracle.Host(serverURL), askIfSameDomain)
+		oracle.Host(s.FirstAcceptingPodURL), oracle.Host(serverURL), askIfSameDomain)
 }
 
 // Allowlists returns the signer's allowed_* fields.

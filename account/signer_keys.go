@@ -34,9 +34,9 @@ type SignerHealth struct {
 	TestedUsername string              `json:"named,omitempty"` // the user for whom a token was requested in the last key test
 	// Throttled is set if State is SignerUnreachable because the identity domain keeps answering 429.
 	Throttled bool `json:"throttled,omitempty"`
-	// KeyTrialRetryAt is when to retry a key test that could not finish. TrialNeedsUser is set if there was no user to request a token for.
-	KeyTrialRetryAt time.Time `json:"next_trial,omitzero"`
-	TrialNeedsUser  bool      `json:"needs_user,omitempty"`
+	// KeyTrialRetryAt is when to retry a key test that could not finish. KeyTrialLacksUser is set if there was no user to request a token for.
+	KeyTrialRetryAt   time.Time `json:"next_trial,omitzero"`
+	KeyTrialLacksUser bool      `json:"needs_user,omitempty"`
 }
 
 // KeyPhase is the stage of a signing key's life cycle.
@@ -56,17 +56,17 @@ type SigningKey struct {
 	SHA256   string    `json:"sha256"` // the certificate's fingerprint
 	NotAfter time.Time `json:"not_after"`
 	// TrialFailedAt is when a test request signed with this key last failed. CertificateImported is set once the engine has imported the
-	// certificate. ImportTried is the time of the last attempt to import or remove the certificate.
-	TrialFailedAt       time.Time `json:"tried,omitzero"`
-	CertificateImported bool      `json:"imported,omitempty"`
-	ImportTried         time.Time `json:"import_tried,omitzero"`
+	// certificate. ImportOrRemovalTriedAt is the time of the last attempt to import or remove the certificate.
+	TrialFailedAt          time.Time `json:"tried,omitzero"`
+	CertificateImported    bool      `json:"imported,omitempty"`
+	ImportOrRemovalTriedAt time.Time `json:"import_tried,omitzero"`
 	// LastTokenExpiry is when a retired key's last token expires. Destroyed is set once the private key is deleted and only the certificate
 	// remains to be removed.
 	LastTokenExpiry time.Time `json:"over,omitzero"`
 	Destroyed       bool      `json:"destroyed,omitempty"`
-	// TrialError is why the last test of the key failed. DirectoryError is why importing or removing its certificate last failed.
-	TrialError     string `json:"trial_error,omitempty"`
-	DirectoryError string `json:"directory_error,omitempty"`
+	// TrialError is why the last test of the key failed. ImportOrRemovalError is why importing or removing its certificate last failed.
+	TrialError           string `json:"trial_error,omitempty"`
+	ImportOrRemovalError string `json:"directory_error,omitempty"`
 	// CreatedEarlyAt is when this key was created ahead of schedule, because the domain had stopped trusting the previous key. It is zero
 	// for all other keys.
 	CreatedEarlyAt time.Time `json:"unplanned,omitzero"`
@@ -113,8 +113,8 @@ type plannedSignerStep struct {
 	at   time.Time
 }
 
-// Next returns the signer's next step and its time. Both are zero if an operator must act first.
-func (s Signer) Next(now time.Time) (SignerStep, time.Time) {
+// NextStep returns the signer's next step and its time. Both are zero if an operator must act first.
+func (s Signer) NextStep(now time.Time) (SignerStep, time.Time) {
 	steps := slices.Concat(s.renewalSteps(now), s.trialSteps(now), s.cleanupSteps())
 	if len(steps) == 0 {
 		return SignerIdle, time.Time{}
@@ -155,7 +155,7 @@ func (s Signer) renewalSteps(now time.Time) []plannedSignerStep {
 
 	case s.canImportCertificate() && (!next.CertificateImported || !next.TrialFailedAt.IsZero()):
 		// Import again after a failed key test, in case the certificate was removed from the domain.
-		return []plannedSignerStep{{ImportKey, keyRetryAt(next.ImportTried, now)}}
+		return []plannedSignerStep{{ImportKey, keyRetryAt(next.ImportOrRemovalTriedAt, now)}}
 	}
 	return nil
 }
@@ -230,7 +230,7 @@ func (s Signer) nextKeyCleanupAt(k SigningKey) time.Time {
 	case !k.Destroyed:
 		return s.DestroyAt(k)
 	case s.Directory != "":
-		return k.ImportTried.Add(keyRetryDelay)
+		return k.ImportOrRemovalTriedAt.Add(keyRetryDelay)
 	}
 	return k.KeepMetadataUntil()
 }
@@ -276,7 +276,7 @@ func (s Signer) AfterKeyPromotion(alias string, now time.Time) Signer {
 			s.Keys[i].Phase = KeyCurrent
 			s.Keys[i].TrialFailedAt = time.Time{}
 			s.Keys[i].TrialError = ""
-			s.Keys[i].DirectoryError = ""
+			s.Keys[i].ImportOrRemovalError = ""
 		case k.Phase == KeyCurrent:
 			s.Keys[i].Phase = KeyRetired
 			s.Keys[i].LastTokenExpiry = now.Add(longestToken)
@@ -295,7 +295,7 @@ func (s Signer) AfterKeyDiscard(alias string, now time.Time) Signer {
 			s.Keys[i].Phase = KeyRetired
 			s.Keys[i].LastTokenExpiry = now
 			s.Keys[i].Destroyed = true
-			s.Keys[i].ImportTried = time.Time{}
+			s.Keys[i].ImportOrRemovalTriedAt = time.Time{}
 		}
 	}
 	return s
@@ -309,7 +309,7 @@ const signerHealthInterval = time.Hour
 func (h SignerHealth) AfterTokenAnswer(refusal oracle.TokenRefusal, answer oracle.Answer, now time.Time) (next SignerHealth, worthStoring bool) {
 	next = h
 	next.Throttled = answer.Outcome == oracle.Throttled
-	next.TrialNeedsUser = false
+	next.KeyTrialLacksUser = false
 	next.KeyTrialRetryAt = time.Time{}
 	next.Refusal = refusal
 
@@ -331,7 +331,7 @@ func (h SignerHealth) AfterTokenAnswer(refusal oracle.TokenRefusal, answer oracl
 	}
 
 	// A later LastSuccess alone is stored only once in each signerHealthInterval.
-	changed := next.State != h.State || next.Refusal != h.Refusal || next.Throttled != h.Throttled || h.TrialNeedsUser
+	changed := next.State != h.State || next.Refusal != h.Refusal || next.Throttled != h.Throttled || h.KeyTrialLacksUser
 	outdated := next.LastSuccess.Sub(h.LastSuccess) >= signerHealthInterval || now.Before(h.LastSuccess)
 	return next, changed || outdated
 }

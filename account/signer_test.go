@@ -50,7 +50,7 @@ func TestSignerNext(t *testing.T) {
 				tt.change(&s)
 			}
 
-			step, at := s.Next(now)
+			step, at := s.NextStep(now)
 			if step != tt.step {
 				t.Errorf("step = %s, want %s", step, tt.step)
 			}

@@ -66,7 +66,7 @@ func (s Signer) AfterTrial(results map[string]KeyTokenRequestResult, now time.Ti
 
 // WithTrialPostponed returns the signer with the test of its keys postponed by keyRetryDelay, because there is no user to request a token for.
 func (s Signer) WithTrialPostponed(now time.Time) Signer {
-	s.Health.TrialNeedsUser = true
+	s.Health.KeyTrialLacksUser = true
 	s.Health.KeyTrialRetryAt = now.Add(keyRetryDelay)
 	return s
 }

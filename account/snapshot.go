@@ -20,14 +20,14 @@ type Snapshot struct {
 	// Token holds the signer and the results of token checks. It is nil if the integration has neither a signer nor a client secret.
 	Token       *TokenAccess
 	HostAllowed bool
-	// ConfigModified is when the mount's settings last changed.
-	ConfigModified      time.Time
-	PasswordLoginsEndAt time.Time // the mount's password_end_date, or zero
+	// MountConfigModifiedAt is when the mount's settings last changed.
+	MountConfigModifiedAt time.Time
+	PasswordLoginsEndAt   time.Time // the mount's password_end_date, or zero
 
-	RuleViolationMessages []string // a sentence for each validation rule that the stored entry breaks, and for a command that repairs it
-	StorageFailing        bool     // the last attempt to write to storage, or to store this integration's results, failed
-	Usage                 Usage
-	DirectoryPassword     ExpiryTimes // the age of a fusion directory's own password
+	EntryValidationMessages []string // a sentence for each validation rule that the stored entry breaks, and for a command that repairs it
+	StorageFailing          bool     // the last attempt to write to storage, or to store this integration's results, failed
+	Usage                   Usage
+	DirectoryPasswordExpiry ExpiryTimes // the age of a fusion directory's own password
 	// PodPasswordLoginAt is when any integration last logged in to this pod by password.
 	PodPasswordLoginAt time.Time
 	Mount              shell.Mount // the mount's path, which the commands in advice name; set by WithMount
@@ -64,7 +64,7 @@ func (s Snapshot) EffectiveRecord() Record {
 	}
 
 	refusal := s.Refusal()
-	if !refusal.Refused || refusal.inRotation || r.LastLoginResult == LoginRefused {
+	if !refusal.StoredPasswordRefused || refusal.onlyRotationLoginRefused || r.LastLoginResult == LoginRefused {
 		return r
 	}
 
@@ -74,7 +74,7 @@ func (s Snapshot) EffectiveRecord() Record {
 	r.InconclusiveCheckCount = 0
 	r.FailureReason = ""
 	if !refusal.OnlyReported() {
-		r.LastCheck = cmp.Or(refusal.last, s.Integration.CredentialStoredAt)
+		r.LastCheck = cmp.Or(refusal.lastRefusedAt, s.Integration.CredentialStoredAt)
 	}
 	return r
 }
@@ -112,7 +112,7 @@ func (s Snapshot) storedRecordForSubject() Record {
 	}
 
 	// If Oracle has accepted the new credential, a check is due at once, because there are no results for its modules yet.
-	if at := s.Integration.CredentialStoredAt; s.Integration.Rotation.StoredPasswordWorked && !at.IsZero() {
+	if at := s.Integration.CredentialStoredAt; s.Integration.Rotation.StoredPasswordEverWorked && !at.IsZero() {
 		r.NextCheckSlot = at
 		r.SlotComputedAt = at
 		r.CheckScheduleKey = s.Policy.CheckScheduleKey()
@@ -148,8 +148,8 @@ func (s Snapshot) WithMount(mount string) Snapshot {
 // ExcludedByDirectory returns the first of the integration's accounts that the settings of its directory no longer allow.
 func (s Snapshot) ExcludedByDirectory() (i Integration, found bool) {
 	i = s.Integration
-	if i.NotServedErr == nil && s.Standby != nil {
+	if i.DirectoryAllowlistErr == nil && s.Standby != nil {
 		i = s.Standby.Integration
 	}
-	return i, i.NotServedErr != nil
+	return i, i.DirectoryAllowlistErr != nil
 }

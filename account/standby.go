@@ -63,12 +63,12 @@ func (s Snapshot) LostBySwap(standby []oracle.Finding) []oracle.Finding {
 	for _, f := range record.Modules {
 		current[f.Module] = f.Result
 	}
-	return slices.DeleteFunc(slices.Clone(standby), func(f oracle.Finding) bool { return !worse(f.Result, current[f.Module]) })
+	return slices.DeleteFunc(slices.Clone(standby), func(f oracle.Finding) bool { return !isStandbyResultWorse(f.Result, current[f.Module]) })
 }
 
-// worse reports whether the standby's result for a module is worse than the current account's. A module for which the current account
+// isStandbyResultWorse reports whether the standby's result for a module is worse than the current account's. A module for which the current account
 // has no result, or an error, is assumed to have rows.
-func worse(standby, current oracle.ModuleResult) bool {
+func isStandbyResultWorse(standby, current oracle.ModuleResult) bool {
 	if current == oracle.NoPrivilege || current == oracle.Missing {
 		return false
 	}

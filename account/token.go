@@ -22,12 +22,12 @@ func AccessKinds() []AccessKind { return []AccessKind{AccessPassword, AccessToke
 
 // TokenAccess holds the results of an integration's token checks, and its signer. With a client secret, only Record is set.
 type TokenAccess struct {
-	SignerName   string
-	Signer       Signer
-	NotServedErr error  // why the signer's settings no longer allow this user, or nil
-	Record       Record // the results of token checks
+	SignerName         string
+	Signer             Signer
+	SignerAllowlistErr error  // why the signer's settings no longer allow this user, or nil
+	Record             Record // the results of token checks
 
-	StandbyNotServedErr error // why the signer's settings no longer allow the standby's user, or nil
+	StandbySignerAllowlistErr error // why the signer's settings no longer allow the standby's user, or nil
 }
 
 // AccessKind returns the kind of credential that the integration offers.
@@ -128,14 +128,14 @@ func RecordAfterTokenCheck(s Snapshot, f oracle.SurveyResult, refusal oracle.Tok
 		r.Modules = nil
 
 	default:
-		r = r.withoutTokenDenial(s.Ledger).withFailure(s.Integration, f)
+		r = r.withoutDomainTokenDenial(s.Ledger).afterInconclusiveCheck(s.Integration, f)
 	}
 	return r
 }
 
-// withoutTokenDenial returns the record without the cause ReasonTokenDenied. If the ledger shows that the pod refused a token before the
+// withoutDomainTokenDenial returns the record without the cause ReasonTokenDenied. If the ledger shows that the pod refused a token before the
 // identity domain's denial, the record shows that refusal again.
-func (r Record) withoutTokenDenial(l lockout.Ledger) Record {
+func (r Record) withoutDomainTokenDenial(l lockout.Ledger) Record {
 	if r.FailureReason != ReasonTokenDenied {
 		return r
 	}
@@ -151,7 +151,7 @@ func (r Record) withoutTokenDenial(l lockout.Ledger) Record {
 // RecordAfterTokenHeld returns the record after the identity domain issued a token that the lockout guard did not allow to be sent to the
 // pod. It clears ReasonTokenDenied, since the domain issues tokens for the user again.
 func RecordAfterTokenHeld(s Snapshot, now time.Time) Record {
-	r := s.TokenRecord().withoutTokenDenial(s.Ledger)
+	r := s.TokenRecord().withoutDomainTokenDenial(s.Ledger)
 	r.TokenRetryAt = time.Time{}
 	if s.UnreachableDomainURL() != "" {
 		r = r.withoutDomainFailure()

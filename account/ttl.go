@@ -28,8 +28,8 @@ func (s Snapshot) CredentialTTL(now time.Time) time.Duration {
 	case r.Method == MethodNone:
 		return MinCredentialTTL
 	case s.Standby != nil: // A pair's password stays valid after the next rotation, so readers need not poll every second.
-		return ttlUntil(s.Policy.NextRotation(s.RotationBasis(), now), now, MinCredentialTTL)
-	case r.Phase != PhaseIdle && !r.NewPasswordServed && now.Sub(r.Begun) < rotatingTTLPeriod: // The password is about to be replaced.
+		return ttlUntil(s.Policy.NextRotation(s.NextRotationInput(), now), now, MinCredentialTTL)
+	case r.Phase != PhaseIdle && !r.NewPasswordServed && now.Sub(r.BeganAt) < rotatingTTLPeriod: // The password is about to be replaced.
 		return rotatingTTL
 	case r.Phase != PhaseIdle: // The rotation is stuck, or readers have its password already.
 		return MinCredentialTTL

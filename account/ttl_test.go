@@ -20,7 +20,7 @@ func TestCredentialTTL(t *testing.T) {
 	running := func(phase account.RotationPhase, served bool) accounttest.Change {
 		return func(s *account.Snapshot) {
 			r := &s.Integration.Rotation
-			r.Phase, r.NewPasswordServed, r.Begun = phase, served, due.Add(time.Hour)
+			r.Phase, r.NewPasswordServed, r.BeganAt = phase, served, due.Add(time.Hour)
 		}
 	}
 

@@ -44,7 +44,7 @@ func Judge(s Snapshot, now time.Time) Verdict {
 
 // problem returns the verdict for the integration's most important problem: a critical one, or else the first warning. If there is none,
 // the verdict's reason is logged_in, no_rows or never_checked.
-func (a assessment) problem() Verdict {
+func (a passwordAndTokenVerdicts) problem() Verdict {
 	// The cases of this switch are the critical problems, in order of precedence.
 	switch {
 	case a.Integration.Disabled: // An operator has disabled the integration.
@@ -72,7 +72,7 @@ func (l *warningList) addIf(holds bool, reason Reason, confidence StateConfidenc
 }
 
 // warnings returns the warnings of an integration without a critical problem. A pause hides them.
-func (a assessment) warnings() (l warningList) {
+func (a passwordAndTokenVerdicts) warnings() (l warningList) {
 	loginWorks := a.password.State.LoginWorks()
 	lastAttempt := a.Ledger.AtLastAttempt(a.now)
 	checked := a.passwordOrTokenVerdict().Reason != ReasonNeverChecked
@@ -86,25 +86,25 @@ func (a assessment) warnings() (l warningList) {
 	l.addIf(loginWorks && ForeignFailureCount(a.EffectiveRecord()) > 0, ReasonForeignFailedLogins, Confirmed)
 	l.addIf(loginWorks && !lastAttempt && a.HeldIndefinitely(a.now), ReasonLoginsHeld, Inferred)
 	if a.password.warning() {
-		l = append(l, a.credentialWarnings(a.password, a.EffectiveRecord(), passwordRules())...)
+		l = append(l, a.credentialWarnings(a.password, a.EffectiveRecord(), passwordVerdictRules())...)
 	}
-	l.addIf(passwordChecked && a.rotationStopped(a.now), ReasonRotationStopped, Confirmed)
+	l.addIf(passwordChecked && a.rotationStoppedByFailures(a.now), ReasonRotationStopped, Confirmed)
 	l.addIf(passwordChecked && a.standbyInTrouble(a.now), ReasonStandbyTrouble, Confirmed)
 
 	// A warning about tokens is shown only if applications use tokens. A critical failure of tokens that nobody uses is
 	// shown as the warning token_trouble.
 	if a.token.warning() && a.tokensUsed() && checked {
-		l = append(l, a.credentialWarnings(a.token, a.TokenRecord(), tokenRules())...)
+		l = append(l, a.credentialWarnings(a.token, a.TokenRecord(), tokenVerdictRules())...)
 	}
 	l.addIf(passwordChecked && a.token.critical() && !a.tokenFailureMayBeOutage(), ReasonTokenTrouble, Confirmed)
 
-	l.addIf(checked && a.hasLatentConfigProblem(a.now), ReasonConfigurationTrouble, Confirmed)
+	l.addIf(checked && a.hasNonBlockingConfigProblem(a.now), ReasonConfigurationTrouble, Confirmed)
 	return l
 }
 
 // credentialWarnings returns the warnings of one credential: its verdict first, followed by any other warnings that rules find in r. It
 // omits the warning of an expiry that a scheduled rotation will prevent.
-func (a assessment) credentialWarnings(first Verdict, r Record, rules []rule) []Verdict {
+func (a passwordAndTokenVerdicts) credentialWarnings(first Verdict, r Record, rules []rule) []Verdict {
 	all := []Verdict{first}
 	for _, applies := range rules {
 		if v, found := applies(a.Snapshot, r, a.now); found && v.Reason != first.Reason {
@@ -116,24 +116,24 @@ func (a assessment) credentialWarnings(first Verdict, r Record, rules []rule) []
 }
 
 // rotationPreventsExpiry reports whether v is the warning of an expiry that a scheduled rotation will prevent.
-func (a assessment) rotationPreventsExpiry(v Verdict) bool {
+func (a passwordAndTokenVerdicts) rotationPreventsExpiry(v Verdict) bool {
 	return v.Reason == ReasonExpiring && a.rotatesInTime(a.now)
 }
 
 // warningsDespitePause returns the warnings about an unconfirmed password change and about failing storage, which a pause does not hide. They
 // rank after all other warnings.
-func (a assessment) warningsDespitePause() (l warningList) {
-	l.addIf(a.Integration.Rotation.unconfirmed(a.now), ReasonUnconfirmed, NoConfidence)
+func (a passwordAndTokenVerdicts) warningsDespitePause() (l warningList) {
+	l.addIf(a.Integration.Rotation.confirmationOverdue(a.now), ReasonUnconfirmed, NoConfidence)
 	l.addIf(a.StorageFailing, ReasonStorageFailing, NoConfidence)
 	return l
 }
 
-func (a assessment) paused() bool { return a.now.Before(a.Integration.PausedUntil) }
+func (a passwordAndTokenVerdicts) paused() bool { return a.now.Before(a.Integration.PausedUntil) }
 
 // verdictToShow returns problem if it is critical or a warning, and no pause hides it. Otherwise it returns the first of warningsDespitePause, or
 // else paused during a pause, or else problem after all. The warning of an expiry that a rotation will prevent also ranks last, because
 // nobody is notified of it.
-func (a assessment) verdictToShow(problem Verdict) Verdict {
+func (a passwordAndTokenVerdicts) verdictToShow(problem Verdict) Verdict {
 	if a.isCriticalDespitePause(problem, a.now) || (problem.warning() && !a.paused() && !a.rotationPreventsExpiry(problem)) {
 		return problem
 	}
@@ -154,10 +154,10 @@ func PasswordVerdict(s Snapshot, now time.Time) Verdict {
 		return ended.withStateAndSeverity() // this verdict explains the refusal, and is critical only if the password is in use
 	}
 
-	return s.worstOf(r, now, passwordRules()...)
+	return s.worstOf(r, now, passwordVerdictRules()...)
 }
 
-func passwordRules() []rule {
+func passwordVerdictRules() []rule {
 	return []rule{
 		unresolvedRotation,   // yields rotation_unresolved, which is critical
 		observedProblem,      // yields account_locked, inactive, password_must_change or password_expired, in that order; all critical
@@ -201,7 +201,7 @@ func (s Snapshot) worstOf(r Record, now time.Time, rules ...rule) Verdict {
 // during maintenance. It does not if applications have reported so many failed logins that they have stopped until an operator acts.
 func (s Snapshot) isCriticalDespitePause(v Verdict, now time.Time) bool {
 	atDomain := v.Reason == ReasonSignerTrouble || v.Reason == ReasonDomainUnreachable
-	maintenance := v.State == StateUnreachable && !atDomain && !s.Ledger.AtMaxWithReaderFailures()
+	maintenance := v.State == StateUnreachable && !atDomain && !s.Ledger.ReaderFailuresExhaustBudget()
 	hidden := maintenance && now.Before(s.Integration.PausedUntil)
 	return v.critical() && !hidden
 }
@@ -218,7 +218,7 @@ func tokenReason(s Snapshot, now time.Time) Reason {
 		return ReasonDisabledInVault
 	case s.Token.Signer.Disabled:
 		return ReasonSignerDisabled
-	case s.Token.NotServedErr != nil:
+	case s.Token.SignerAllowlistErr != nil:
 		return ReasonNotSigned
 	case observed.Reason == ReasonLocked, observed.Reason == ReasonInactive: // the other problems concern only the password
 		return observed.Reason
@@ -230,7 +230,7 @@ func tokenReason(s Snapshot, now time.Time) Reason {
 		return ReasonTokenDenied
 	}
 
-	return s.worstOf(r, now, tokenRules()...).Reason
+	return s.worstOf(r, now, tokenVerdictRules()...).Reason
 }
 
 // signerFault returns the reason why the integration's signer gets no tokens. It returns "" if the signer gets tokens, or if the
@@ -250,20 +250,20 @@ func (s Snapshot) signerFault(now time.Time) Reason {
 	return ""
 }
 
-func tokenRules() []rule {
+func tokenVerdictRules() []rule {
 	return []rule{tokenUnreachable, moduleForbidden, moduleMissing, moduleError, certificateExpiring, secretOld, loginAndModulesWork}
 }
 
-// An assessment holds the verdict for each credential of an integration.
-type assessment struct {
+// A passwordAndTokenVerdicts holds the verdict for each credential of an integration.
+type passwordAndTokenVerdicts struct {
 	Snapshot
 	now             time.Time
 	password, token Verdict // each is neither critical nor a warning if the integration lacks that credential
 }
 
 // assess judges the password and the token separately.
-func assess(s Snapshot, now time.Time) assessment {
-	a := assessment{Snapshot: s, now: now, token: judgeToken(s, now)}
+func assess(s Snapshot, now time.Time) passwordAndTokenVerdicts {
+	a := passwordAndTokenVerdicts{Snapshot: s, now: now, token: judgeToken(s, now)}
 	if !s.Integration.NoPassword {
 		a.password = PasswordVerdict(s, now)
 	}
@@ -271,7 +271,7 @@ func assess(s Snapshot, now time.Time) assessment {
 }
 
 // passwordOrTokenVerdict returns the verdict for the password, or for tokens if there is no password.
-func (a assessment) passwordOrTokenVerdict() Verdict {
+func (a passwordAndTokenVerdicts) passwordOrTokenVerdict() Verdict {
 	if a.Integration.NoPassword {
 		return a.token
 	}
@@ -279,12 +279,14 @@ func (a assessment) passwordOrTokenVerdict() Verdict {
 }
 
 // tokensUsed reports whether tokens are the only credential, or an application has read one in the last 35 days.
-func (a assessment) tokensUsed() bool { return a.Integration.NoPassword || a.TokensInUse(a.now) }
+func (a passwordAndTokenVerdicts) tokensUsed() bool {
+	return a.Integration.NoPassword || a.TokensInUse(a.now)
+}
 
 // tokenFailureMayBeOutage reports whether the token's problem is that the pod does not answer, and the password's last check got no answer
 // either or is still to come. The password's verdict then decides whether there is an outage. A check tries the token before the password,
 // so the token's first failure is not reported until the password has a result.
-func (a assessment) tokenFailureMayBeOutage() bool {
+func (a passwordAndTokenVerdicts) tokenFailureMayBeOutage() bool {
 	r := a.TokenRecord()
 	awaitsPassword := r.InconclusiveCheckCount == 1 && !r.FailedAtDomain && a.EffectiveRecord().LastCheck.Before(r.LastCheck)
 	return a.token.Reason == r.FailureReason && (a.TokenSharesOutage() || awaitsPassword)
@@ -292,7 +294,7 @@ func (a assessment) tokenFailureMayBeOutage() bool {
 
 // tokensReplacePassword reports whether the password's problem does not affect applications, because they use only tokens, which work. It
 // is false for a locked or inactive account, an unreachable pod and an unfinished rotation, which concern more than the password.
-func (a assessment) tokensReplacePassword() bool {
+func (a passwordAndTokenVerdicts) tokensReplacePassword() bool {
 	passwordStates := []State{StateRejected, StateExpired, StateExpiring, StateMustChange, StateUnchecked}
 	onlyPassword := slices.Contains(passwordStates, a.password.State)
 	tokensWork := a.TokenRecord().LastLoginResult == LoginAccepted && !a.token.critical()
@@ -305,7 +307,7 @@ func (s Snapshot) OnlyPasswordGetsErrors(now time.Time) bool {
 	return assess(s, now).onlyPasswordGetsErrors()
 }
 
-func (a assessment) onlyPasswordGetsErrors() bool {
+func (a passwordAndTokenVerdicts) onlyPasswordGetsErrors() bool {
 	errorReasons := []Reason{ReasonAllModulesForbidden, ReasonRequestForbidden, ReasonBlockedByFirewall, ReasonUnexpectedContent, ReasonNoOracleAPI}
 	return slices.Contains(errorReasons, a.password.Reason) && a.TokenRecord().InconclusiveCheckCount == 0 && a.TokenAccessedModule()
 }

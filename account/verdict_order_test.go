@@ -14,8 +14,8 @@ func TestPreventedExpiryGivesWayToOtherWarnings(t *testing.T) {
 	for rotateBefore, want := range map[time.Duration]account.Reason{0: "password_expiring", 2 * account.Day: "configuration_trouble"} {
 		s := accounttest.Snapshot()
 		s.Policy.RotateBeforeExpiry, s.Integration.CredentialStoredAt = rotateBefore, accounttest.Start
-		s.Integration.Rotation = account.RotationStatus{Method: account.MethodSelf, AnyPasswordWorked: true}
-		s.RuleViolationMessages = []string{"A rule is broken."}
+		s.Integration.Rotation = account.RotationStatus{Method: account.MethodSelf, AnyPasswordEverWorked: true}
+		s.EntryValidationMessages = []string{"A rule is broken."}
 		if got := account.Judge(s, accounttest.Start.Add(80*account.Day)).Reason; got != want {
 			t.Errorf("with rotate_before_expiry=%s: got %s, want %s", rotateBefore, got, want)
 		}
@@ -40,8 +40,8 @@ func TestExpiryTakesOverWhenRotationIsOverdue(t *testing.T) {
 	s := accounttest.Snapshot()
 	s.Policy.RotateBeforeExpiry = 2 * account.Day
 	s.Integration.CredentialStoredAt = accounttest.Start
-	s.Integration.Rotation = account.RotationStatus{Method: account.MethodSelf, AnyPasswordWorked: true}
-	s.RuleViolationMessages = []string{"A rule is broken."}
+	s.Integration.Rotation = account.RotationStatus{Method: account.MethodSelf, AnyPasswordEverWorked: true}
+	s.EntryValidationMessages = []string{"A rule is broken."}
 	due := s.NextRotation(accounttest.Start.Add(80 * account.Day))
 
 	late := account.Judge(s, due.Add(account.OverdueDelay))

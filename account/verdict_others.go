@@ -29,9 +29,9 @@ func (s Snapshot) OtherWarnings(shown Verdict, now time.Time) (others []Verdict)
 	return others
 }
 
-// HiddenAccessWarning returns the warning about a module or the host that follows from the record r, if the status does not show it because
+// HiddenModuleOrHostWarning returns the warning about a module or the host that follows from the record r, if the status does not show it because
 // the shown verdict, an expiry or an imminent lock, takes precedence.
-func (s Snapshot) HiddenAccessWarning(shown Verdict, r Record, now time.Time) (v Verdict, found bool) {
+func (s Snapshot) HiddenModuleOrHostWarning(shown Verdict, r Record, now time.Time) (v Verdict, found bool) {
 	if !slices.Contains([]Reason{ReasonPastExpiry, ReasonForeignFailedLogins, ReasonLoginsHeld}, shown.Reason) {
 		return Verdict{}, false
 	}

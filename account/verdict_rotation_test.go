@@ -13,7 +13,7 @@ import (
 func TestStandbyExpiryChangesStateAtFixedTime(t *testing.T) {
 	t.Parallel()
 	s := accounttest.Snapshot()
-	s.Integration.PasswordSet = accounttest.Start.Add(60 * account.Day)
+	s.Integration.PasswordSetAt = accounttest.Start.Add(60 * account.Day)
 	accounttest.BesideStandby()(&s)
 	s.Record.ReportedState = account.FirstState(s, accounttest.Start.Add(60*account.Day))
 	if want := accounttest.Start.Add(76 * account.Day); !s.Record.ReportedState.ChangesAt.Equal(want) {
@@ -62,7 +62,7 @@ func TestPairAccountsHaveSeparateVerdicts(t *testing.T) {
 		"one expires": {
 			nil,
 			[]accounttest.Change{
-				func(s *account.Snapshot) { s.Integration.PasswordSet = accounttest.Start.Add(-100 * account.Day) },
+				func(s *account.Snapshot) { s.Integration.PasswordSetAt = accounttest.Start.Add(-100 * account.Day) },
 			},
 			account.StateOK, account.StateExpiring,
 		},

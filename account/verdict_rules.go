@@ -87,7 +87,7 @@ func (s Snapshot) causeOfRefusal(now time.Time) Verdict {
 	switch {
 	case fresh && status.Found == oracle.No:
 		return Verdict{Reason: ReasonNoSuchUser, Confidence: Confirmed}
-	case fresh && s.setElsewhere():
+	case fresh && s.refusedAfterOutsideChange():
 		return Verdict{Reason: ReasonSetElsewhere, Confidence: Inferred}
 	case fresh && SuggestsWrongPassword(status):
 		return Verdict{Reason: ReasonWrongPassword, Confidence: Inferred}
@@ -139,7 +139,7 @@ func unverifiedRotation(s Snapshot, record Record, now time.Time) (Verdict, bool
 
 	// The verdict is critical if applications probably cannot log in.
 	replacedOrRefused := !r.NewPasswordServed || r.NewPasswordRefusals > 0
-	readersStopped := s.Ledger.AtMaxWithReaderFailures()
+	readersStopped := s.Ledger.ReaderFailuresExhaustBudget()
 	podSilent := r.SettleBackoff.Failures >= s.Policy.FailureThreshold
 	v.RaisedToCritical = replacedOrRefused || readersStopped || podSilent
 	return v, r.Phase == PhaseUnverified
@@ -267,10 +267,10 @@ func ForeignFailureCount(r Record) int {
 	return *r.ForeignFailures
 }
 
-// hasLatentConfigProblem reports whether the configuration has a problem that applications do not notice yet.
-func (s Snapshot) hasLatentConfigProblem(now time.Time) bool {
-	directoryExpires := !s.Integration.NoPassword && s.DirectoryPassword.InWarningPeriod(now)
-	standbyUnsigned := s.Token != nil && s.Token.StandbyNotServedErr != nil
+// hasNonBlockingConfigProblem reports whether the configuration has a problem that applications do not notice yet.
+func (s Snapshot) hasNonBlockingConfigProblem(now time.Time) bool {
+	directoryExpires := !s.Integration.NoPassword && s.DirectoryPasswordExpiry.InWarningPeriod(now)
+	standbyUnsigned := s.Token != nil && s.Token.StandbySignerAllowlistErr != nil
 	_, excluded := s.ExcludedByDirectory()
-	return directoryExpires || standbyUnsigned || excluded || len(s.RuleViolationMessages) > 0
+	return directoryExpires || standbyUnsigned || excluded || len(s.EntryValidationMessages) > 0
 }

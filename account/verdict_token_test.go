@@ -17,7 +17,7 @@ func TestEndedPasswordLoginsStopRotationButNotTokenChecks(t *testing.T) {
 	s, now := accounttest.Snapshot(), accounttest.Start.Add(account.Day)
 	accounttest.WithDirectory(&s)
 	s.Integration.Rotation.Method = account.MethodDirectory
-	s.Integration.Rotation.AnyPasswordWorked = true
+	s.Integration.Rotation.AnyPasswordEverWorked = true
 	s.Integration.CredentialStoredAt = accounttest.Start
 	s.Policy = rotatingEvery(account.Day)
 	if s.NextRotation(now).IsZero() {

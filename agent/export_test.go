@@ -33,7 +33,7 @@ func NewMountState(mount estate.Mount, fault, sweep engine.FaultKind) MountState
 
 // ApplyPoll returns the state after a poll with the given result, and the lines that the daemon logs about it.
 func ApplyPoll(k MountState, pages []estate.ReportPage, fault, sweep error, at time.Time) (after MountState, lines []string) {
-	after = k.after(pollResult{pages: pages, reportErr: fault, sweepErr: sweep, at: at})
+	after = k.afterPoll(pollResult{pages: pages, readReportErr: fault, startSweepErr: sweep, at: at})
 	for _, c := range logEntriesForChanges(k, after) {
 		lines = append(lines, c.level.String()+": "+c.message)
 	}

@@ -19,19 +19,19 @@ type mountState struct {
 }
 
 type pollResult struct {
-	pages     []estate.ReportPage // the complete report, or nil if reportErr is set
-	reportErr error
-	sweepErr  error // the error from starting the sweep
-	noWorkDue bool  // nothing was due, so no sweep was requested
-	at        time.Time
+	pages         []estate.ReportPage // the complete report, or nil if readReportErr is set
+	readReportErr error
+	startSweepErr error // the error from starting the sweep
+	noWorkDue     bool  // nothing was due, so no sweep was requested
+	at            time.Time
 }
 
-// after returns the state updated with the result of a poll.
-func (m mountState) after(result pollResult) mountState {
+// afterPoll returns the state updated with the result of a poll.
+func (m mountState) afterPoll(result pollResult) mountState {
 	m.isPolling = false
-	m.faultKind = kindOf(result.reportErr)
-	if result.reportErr != nil {
-		m.mount = m.mount.WithReadFault(faultText(result.reportErr))
+	m.faultKind = kindOf(result.readReportErr)
+	if result.readReportErr != nil {
+		m.mount = m.mount.WithReadFault(faultText(result.readReportErr))
 		return m
 	}
 
@@ -40,9 +40,9 @@ func (m mountState) after(result pollResult) mountState {
 
 	// A poll without due work clears SweepStartFault, because the next sweep may be days away and the old error would be shown until then. It
 	// keeps sweepFaultKind, so that the log announces a recovery only after a sweep has really started.
-	m.mount.SweepStartFault = faultText(result.sweepErr)
+	m.mount.SweepStartFault = faultText(result.startSweepErr)
 	if !result.noWorkDue {
-		m.sweepFaultKind = kindOf(result.sweepErr)
+		m.sweepFaultKind = kindOf(result.startSweepErr)
 	}
 	return m
 }

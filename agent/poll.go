@@ -66,7 +66,7 @@ func readAndSweepWithRetry(ctx context.Context, conn *vaultSession, t pollTarget
 
 // mayBeDeniedBeforeLogin reports whether a poll may have been denied only because the session has not logged in yet.
 func mayBeDeniedBeforeLogin(result pollResult, sessionStartedAt time.Time) bool {
-	return kindOf(result.reportErr) == engine.Denied && result.at.Sub(sessionStartedAt) < loginGrace
+	return kindOf(result.readReportErr) == engine.Denied && result.at.Sub(sessionStartedAt) < loginGrace
 }
 
 // readReportAndSweepIfDue reads the complete report, and starts a sweep if the report shows due work. A needless sweep would list every paused
@@ -74,7 +74,7 @@ func mayBeDeniedBeforeLogin(result pollResult, sessionStartedAt time.Time) bool 
 func readReportAndSweepIfDue(ctx context.Context, conn Engine, t pollTarget) pollResult {
 	pages, err := readReport(ctx, conn, t)
 	if err != nil {
-		return pollResult{reportErr: err}
+		return pollResult{readReportErr: err}
 	}
 
 	backlog := pages[len(pages)-1].Sweep
@@ -91,7 +91,7 @@ func readReportAndSweepIfDue(ctx context.Context, conn Engine, t pollTarget) pol
 	if sweepErr == nil && time.Duration(backlog.LagSeconds)*time.Second > account.OverdueDelay {
 		pages, err = readReport(ctx, conn, t)
 	}
-	return pollResult{pages: pages, reportErr: err, sweepErr: sweepErr}
+	return pollResult{pages: pages, readReportErr: err, startSweepErr: sweepErr}
 }
 
 func readReport(ctx context.Context, conn Engine, t pollTarget) ([]estate.ReportPage, error) {
@@ -140,10 +140,10 @@ func (a *Agent) storePollResult(g *configGeneration, mount string, result pollRe
 		if before.mount.Path != mount {
 			continue
 		}
-		after := before.after(result)
+		after := before.afterPoll(result)
 		a.mounts[i] = after
 		a.updatedAt = result.at
-		a.ready = a.ready || snapshot(a.mounts, a.updatedAt).AllMountsRead()
+		a.ready = a.ready || snapshot(a.mounts, a.updatedAt).AllMountsEverRead()
 		return logEntriesForChanges(before, after)
 	}
 

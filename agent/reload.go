@@ -97,7 +97,7 @@ func (a *Agent) activateGeneration(loaded *configGeneration) {
 
 	before := a.generation
 	previous := a.mounts
-	if !sameVault(before.config.Vault, loaded.config.Vault) {
+	if !sameAddressAndNamespace(before.config.Vault, loaded.config.Vault) {
 		previous = nil
 	}
 
@@ -107,7 +107,7 @@ func (a *Agent) activateGeneration(loaded *configGeneration) {
 	a.reloadOK = true
 	a.lastTick = now
 	a.updatedAt = now
-	a.ready = a.ready || snapshot(a.mounts, a.updatedAt).AllMountsRead()
+	a.ready = a.ready || snapshot(a.mounts, a.updatedAt).AllMountsEverRead()
 	close(before.replaced)
 }
 
@@ -139,6 +139,6 @@ func certStamp(v config.Vault) string {
 	return text.String()
 }
 
-func sameVault(before, after config.Vault) bool {
+func sameAddressAndNamespace(before, after config.Vault) bool {
 	return before.Address == after.Address && before.Namespace == after.Namespace
 }

@@ -184,7 +184,7 @@ func withDeadline(s account.Snapshot, end time.Time) account.Snapshot {
 // adviceKinds returns kindsOfIntegration, and those that differ from them only in their advice.
 func adviceKinds() kinds {
 	loggedIn := func(s *account.Snapshot) {
-		s.Integration.Rotation = account.RotationStatus{Phase: account.PhaseIdle, AnyPasswordWorked: true, StoredPasswordWorked: true}
+		s.Integration.Rotation = account.RotationStatus{Phase: account.PhaseIdle, AnyPasswordEverWorked: true, StoredPasswordEverWorked: true}
 	}
 	fusion := func(s *account.Snapshot) {
 		withDomain(s)

@@ -86,7 +86,7 @@ var adviceRules = map[string]func(advised) bool{
 		return !a.Integration.Disabled || a.Integration.NoPassword || storesFirst.in(a.Message)
 	},
 	"a rejected password is not just enabled": func(a advised) bool {
-		return !a.Refusal().Refused || !strings.Contains(a.RepairCommand, "integrations/gl disabled=false")
+		return !a.Refusal().StoredPasswordRefused || !strings.Contains(a.RepairCommand, "integrations/gl disabled=false")
 	},
 
 	"no release sends a password that Oracle will reject": func(a advised) bool {
@@ -97,14 +97,14 @@ var adviceRules = map[string]func(advised) bool{
 	},
 	"no release locks the account without a warning": func(a advised) bool {
 		warns := strings.Contains(a.Message, "lock the account") || strings.Contains(a.RepairCommand, "count_reset=true")
-		return !a.sendsPassword() || !a.Ledger.AtMaxWithReaderFailures() || warns
+		return !a.sendsPassword() || !a.Ledger.ReaderFailuresExhaustBudget() || warns
 	},
 	"no advice asks for a test of the password, which may be the fifth login": func(a advised) bool {
 		return !phrases{"test the password in fusion"}.in(a.all())
 	},
 	"after an unexplained rejection, a managed pair is not asked for its password": func(a advised) bool {
 		managedPair := a.Standby != nil && !a.Integration.NoAutoRotate &&
-			a.Integration.Rotation.AnyPasswordWorked && a.Integration.Rotation.Phase == account.PhaseIdle
+			a.Integration.Rotation.AnyPasswordEverWorked && a.Integration.Rotation.Phase == account.PhaseIdle
 		unexplained := a.Reason == account.ReasonLoginRefused || a.Reason == account.ReasonLoginUnanswered
 		return !managedPair || !unexplained || !strings.Contains(a.RepairCommand, "password=-")
 	},

@@ -106,7 +106,7 @@ func newBackend(options Options, storage logical.Storage) *backend {
 		PathsSpecial:   &logical.Paths{SealWrapStorage: store.SealWrapped()},
 	}
 
-	mount := rotation.NewMount(b.Backend, storage, options.Oracle, options.Jitter)
+	mount := rotation.NewMountComponents(b.Backend, storage, options.Oracle, options.Jitter)
 	b.engine = mount.Engine
 	b.writer = mount.Writer
 	b.tokens = mount.Tokens

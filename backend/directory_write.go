@@ -37,7 +37,7 @@ func directoryUnservedWarnings(cache *store.Cache, name string, result rotation.
 			"because it does not allow their users or hosts, or their names")
 	}
 
-	if integrations, addresses := cache.IntegrationsOnForeignPods(name); result.DomainHostChanged && len(integrations) > 0 {
+	if integrations, addresses := cache.ForeignPodsOfDirectory(name); result.DomainHostChanged && len(integrations) > 0 {
 		listed := shell.Quote(strings.Join(slices.Concat(result.Entry.AllowedServerHosts, addresses), ","))
 		warnings = append(warnings, "the directory has another address, so it sets passwords only for pods that are listed exactly, and not for "+
 			usererror.SomeOf(integrations)+": only if their users at "+usererror.SomeOf(addresses)+" log in through the new domain, run `"+

@@ -93,7 +93,7 @@ func (w writtenIntegration) warnings() []string {
 	if warning := wording.ScheduleWarning(s, w.now); warning != "" && (aboutRotation || !w.result.Entry.NoAutoRotate) {
 		warnings = append(warnings, warning)
 	}
-	if err := s.Integration.ForeignPodErr; err != nil {
+	if err := s.Integration.DirectoryWrongPodErr; err != nil {
 		warnings = append(warnings, err.Error())
 	}
 
@@ -156,13 +156,13 @@ func (w writtenIntegration) ageWarnings() []string {
 // refusedPasswordWarnings returns a warning for each refused password that the write has sent again, because such a write sends no login.
 func (w writtenIntegration) refusedPasswordWarnings() (warnings []string) {
 	s := w.snapshot
-	plan := w.result.Plan
-	if w.patch.Password.Sent && !plan.CurrentPasswordLogin.NeedsVerification() && s.Refusal().Refused {
+	plan := w.result.LoginPlan
+	if w.patch.Password.Sent && !plan.CurrentPasswordLogin.NeedsVerification() && s.Refusal().StoredPasswordRefused {
 		warnings = append(warnings, "Oracle rejected this password before, so no login was sent: "+
 			"if the account was unlocked since, run `vault write MOUNT/reconcile/"+w.patch.Name+" action=release`")
 	}
 
-	standbyRefused := s.Standby != nil && s.Standby.Refusal().Refused
+	standbyRefused := s.Standby != nil && s.Standby.Refusal().StoredPasswordRefused
 	if w.patch.StandbyPassword.Sent && !plan.StandbyPasswordLogin.NeedsVerification() && standbyRefused {
 		warnings = append(warnings, "Oracle rejected this password of the standby account before, so no login was sent: "+
 			"if the account was unlocked since, run `vault write MOUNT/reconcile/"+w.patch.Name+" account=standby action=release`")

@@ -29,7 +29,7 @@ func nonASCIILoginWarning(f fields) string {
 		"a server that expects another one rejects the login as if the password were wrong, so use only ASCII characters", strings.Join(odd, " and "))
 }
 
-func withEncodingWarning(answer *logical.Response, f fields) *logical.Response {
+func withNonASCIIWarning(answer *logical.Response, f fields) *logical.Response {
 	if warning := nonASCIILoginWarning(f); answer != nil && warning != "" {
 		answer.AddWarning(warning)
 	}

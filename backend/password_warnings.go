@@ -37,7 +37,7 @@ func accountDateWarnings(remark account.DateRemark, s account.Snapshot) []string
 // states the expiry, because the integration may have another policy than it had then.
 func reusedPasswordAgeWarning(s account.Snapshot) string {
 	i := s.Integration
-	warning := "Vault has held this password of " + i.Username + " before, so its age is counted from " + clock.Stamp(i.PasswordSet) +
+	warning := "Vault has held this password of " + i.Username + " before, so its age is counted from " + clock.Stamp(i.PasswordSetAt) +
 		", and it " + expiresText(s)
 	if i.Rotation.IsStandbyAccount {
 		return warning

@@ -92,14 +92,14 @@ func signerPatch(req request) patch.Signer {
 
 func writeOptions(req request) patch.Options {
 	return patch.Options{
-		Name:         req.name,
-		Actor:        req.actor,
-		MustExist:    req.Operation == logical.PatchOperation,
-		Verify:       get(req.fields, "verify_connection", true),
-		DryRun:       get(req.fields, "dry_run", false),
-		IfRefused:    get(req.fields, "if_refused", false),
-		RetryRefused: get(req.fields, "retry_refused", false),
-		ReplaceUser:  get(req.fields, "replace_user", false),
+		Name:                 req.name,
+		Actor:                req.actor,
+		MustExist:            req.Operation == logical.PatchOperation,
+		Verify:               get(req.fields, "verify_connection", true),
+		DryRun:               get(req.fields, "dry_run", false),
+		ReplaceOnlyIfRefused: get(req.fields, "if_refused", false),
+		RetryRefused:         get(req.fields, "retry_refused", false),
+		ReplaceUser:          get(req.fields, "replace_user", false),
 	}
 }
 

@@ -87,9 +87,9 @@ func (b *backend) checkNow(ctx context.Context, req request, check rotation.Chec
 			side = account.SideCurrent
 		}
 		owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: req.name}
-		markNoResult(answer, "no login was sent: "+wording.DenialTextFor(owner, decision, side))
+		markCheckInconclusive(answer, "no login was sent: "+wording.DenialTextFor(owner, decision, side))
 	} else if why := wording.InconclusiveCheckText(snapshot, check.SideToRelease, began); why != "" {
-		markNoResult(answer, why)
+		markCheckInconclusive(answer, why)
 	} else if by == lockout.ByOperator && snapshot.LastLoginRefused(check.SideToRelease) {
 		answer.AddWarning("Oracle rejected the login (HTTP 401), and about five failed logins lock the account: " +
 			"do not repeat this command, but follow the status's message")
@@ -101,8 +101,8 @@ func (b *backend) checkNow(ctx context.Context, req request, check rotation.Chec
 	return answer, nil
 }
 
-// markNoResult records in the response that a requested check had no result: it sets no_result for programs, and adds why as a warning.
-func markNoResult(answer *logical.Response, why string) {
+// markCheckInconclusive records in the response that a requested check had no result: it sets no_result for programs, and adds why as a warning.
+func markCheckInconclusive(answer *logical.Response, why string) {
 	answer.Data["no_result"] = true
 	answer.AddWarning(why)
 }
@@ -117,7 +117,7 @@ func (b *backend) resumeRotation(ctx context.Context, req request, by lockout.In
 	}
 	answer, statusErr := b.statusOf(req)
 	if statusErr == nil && (err != nil || outcome.Failure != account.NoFailure) {
-		markNoResult(answer, "no check was made: "+
+		markCheckInconclusive(answer, "no check was made: "+
 			wording.DenialTextFor(owner, lockout.Decision{Denial: lockout.DenyRotationUnderWay, Until: outcome.RetryAt}, ""))
 	}
 	return answer, statusErr

@@ -97,12 +97,12 @@ func (b *backend) configRead(_ context.Context, _ request) (*logical.Response, e
 	config := b.cache.Config()
 	return &logical.Response{Data: map[string]any{
 		"allowed_hosts":                  config.AllowedHosts,
-		"max_concurrent_checks":          config.MaxChecks,
-		"max_concurrent_checks_per_host": config.MaxChecksPerHost,
+		"max_concurrent_checks":          config.MaxConcurrentChecks,
+		"max_concurrent_checks_per_host": config.MaxConcurrentChecksPerHost,
 		"disable_automated_sweep":        config.DisableSweep,
 		"password_end_date":              passwordEndDateText(config),
 		"audit_retention":                seconds(config.Retention()),
-		"lookup_period":                  seconds(config.LookupEvery()),
+		"lookup_period":                  seconds(config.EffectiveLookupPeriod()),
 	}}, nil
 }
 
@@ -143,11 +143,11 @@ func mergePasswordEndDate(config *store.Config, f fields) error {
 
 // mergeLookupPeriod validates the request's lookup_period, and stores it in config if it differs from the period in effect.
 func mergeLookupPeriod(config *store.Config, f fields) error {
-	period := get(f, "lookup_period", config.LookupEvery())
+	period := get(f, "lookup_period", config.EffectiveLookupPeriod())
 	if period != 0 && period < minLookupPeriod {
 		return usererror.BadRequest("lookup_period must be at least %s, or 0 for never: a number without a unit means seconds", clock.Span(minLookupPeriod))
 	}
-	if period != config.LookupEvery() {
+	if period != config.EffectiveLookupPeriod() {
 		config.LookupPeriod = &period
 	}
 	return nil
@@ -157,8 +157,8 @@ func mergeLookupPeriod(config *store.Config, f fields) error {
 func mergeConfig(config store.Config, f fields) (store.Config, error) {
 	byDefault := store.DefaultConfig()
 	applyField(f, "allowed_hosts", &config.AllowedHosts, byDefault.AllowedHosts)
-	applyField(f, "max_concurrent_checks", &config.MaxChecks, byDefault.MaxChecks)
-	applyField(f, "max_concurrent_checks_per_host", &config.MaxChecksPerHost, byDefault.MaxChecksPerHost)
+	applyField(f, "max_concurrent_checks", &config.MaxConcurrentChecks, byDefault.MaxConcurrentChecks)
+	applyField(f, "max_concurrent_checks_per_host", &config.MaxConcurrentChecksPerHost, byDefault.MaxConcurrentChecksPerHost)
 	applyField(f, "disable_automated_sweep", &config.DisableSweep, byDefault.DisableSweep)
 
 	retention := get(f, "audit_retention", config.Retention())
@@ -187,7 +187,7 @@ func mergeConfig(config store.Config, f fields) (store.Config, error) {
 	config.AllowedHosts = slices.Compact(patterns)
 
 	inRange := func(checks int) bool { return checks >= 1 && checks <= maxConcurrentChecks }
-	if !inRange(config.MaxChecks) || !inRange(config.MaxChecksPerHost) {
+	if !inRange(config.MaxConcurrentChecks) || !inRange(config.MaxConcurrentChecksPerHost) {
 		return config, usererror.BadRequest("max_concurrent_checks and max_concurrent_checks_per_host must be from 1 to %d", maxConcurrentChecks)
 	}
 	return config, nil

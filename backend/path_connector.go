@@ -43,7 +43,7 @@ func (b *backend) connectorRead(ctx context.Context, req request) (*logical.Resp
 	}
 
 	server := entry.ProxyURL
-	login := entry.ProxyLogin()
+	login := entry.AgentProxyLogin()
 	if server == "" {
 		if entry, _, err = b.readCredentialAndRecordUse(ctx, req); err != nil {
 			return nil, err

@@ -175,7 +175,7 @@ func (b *backend) readCredentialAndRecordUse(ctx context.Context, req request) (
 		err = usererror.New(usererror.NoPassword, "this integration has no password: run `vault read MOUNT/token/%s` instead", req.name)
 	}
 	if watch.State == "" {
-		entry = entry.WithConfirmedPassword()
+		entry = entry.WithConfirmedNewPassword()
 	}
 	return entry, watch, err
 }
@@ -189,12 +189,12 @@ func parseReaderReport(req request) rotation.FailedLoginReport {
 	report.LastFailureAge = time.Duration(min(max(get(req.fields, "refused_age", 0), 0), math.MaxInt32)) * time.Second
 	switch get(req.fields, "test_result", "") {
 	case "refused":
-		report.PasswordTestRefused = true
+		report.ReaderTestLoginRefused = true
 	case "accepted":
 		report.LoginAcceptedAgain = true
 	case "inconclusive": // Oracle's responses may hide a refusal, so leave Unanswered false to get the password checked
 	default:
-		report.Unanswered = refused == 0
+		report.NoLoginAnswered = refused == 0
 	}
 
 	return report
@@ -221,7 +221,7 @@ func (b *backend) credsRead(ctx context.Context, req request) (*logical.Response
 	if entry.Client != nil {
 		delete(data, "username")
 		delete(data, "password")
-		addClient(data, entry)
+		addOAuthClientFields(data, entry)
 		data["client_secret"] = entry.Client.Secret.Reveal()
 		b.store.RecordClientSecretRead(req.name, req.EntityID)
 	}
@@ -229,7 +229,7 @@ func (b *backend) credsRead(ctx context.Context, req request) (*logical.Response
 	if watch.State != "" { // the request has watch=true
 		data["password_state"] = string(watch.State)
 		data["failed_logins"] = watch.FailedLogins
-		data["reported_logins"] = watch.ReportedFailedLogins
+		data["reported_logins"] = watch.ApplicationFailedLogins
 		if entry.Standby != nil {
 			data["standby_username"] = entry.Standby.Username
 		}

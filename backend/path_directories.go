@@ -114,7 +114,7 @@ func pathDirectories(b *backend) *framework.Path {
 	return &framework.Path{
 		Pattern:        nounDirectories + "/" + namePattern + "$",
 		Fields:         directoryFields(),
-		ExistenceCheck: existence(b, b.cache.Directory),
+		ExistenceCheck: existenceCheck(b, b.cache.Directory),
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.CreateOperation: write("create", summary),
 			logical.UpdateOperation: write("update", summary),

@@ -85,8 +85,8 @@ func integrationSchema() map[string]*framework.FieldSchema {
 	}
 }
 
-// addSecretFields adds the secrets of an integration, which no read returns, to a schema.
-func addSecretFields(all map[string]*framework.FieldSchema) {
+// addIntegrationSecretFields adds the secrets of an integration, which no read returns, to a schema.
+func addIntegrationSecretFields(all map[string]*framework.FieldSchema) {
 	all["password"] = &framework.FieldSchema{
 		Type: framework.TypeString,
 		Description: "The password. Keeps its value if omitted. With a signer it is optional: " +
@@ -112,7 +112,7 @@ func addSecretFields(all map[string]*framework.FieldSchema) {
 func integrationFields() map[string]*framework.FieldSchema {
 	all := integrationSchema()
 	all["name"] = nameField("integration")
-	addSecretFields(all)
+	addIntegrationSecretFields(all)
 
 	all["accept_broad_privilege"] = &framework.FieldSchema{
 		Type: framework.TypeBool,
@@ -195,7 +195,7 @@ func pathIntegrations(b *backend) *framework.Path {
 	return &framework.Path{
 		Pattern:        nounIntegrations + "/" + namePattern + "$",
 		Fields:         integrationFields(),
-		ExistenceCheck: existence(b, b.cache.EntryOf),
+		ExistenceCheck: existenceCheck(b, b.cache.EntryOf),
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.CreateOperation: write("create", summary),
 			logical.UpdateOperation: write("update", summary),
@@ -269,7 +269,7 @@ func integrationResponseData(e store.IntegrationEntry) map[string]any {
 	addTexts(data, map[string]string{"ca_cert": e.CACert, "signer": e.Signer, "proxy_url": e.ProxyURL})
 	addDescriptiveFields(data, e)
 	if e.Client != nil {
-		addClient(data, e)
+		addOAuthClientFields(data, e)
 		data["client_secret_set_time"] = clock.Stamp(e.Client.SetTime)
 	}
 	if e.SelfManaged {

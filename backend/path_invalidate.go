@@ -64,7 +64,7 @@ func (r retireHandlers) invalidate(ctx context.Context, req request) (*logical.R
 		return nil, usererror.UnknownIntegration(req.name)
 	}
 
-	options := rotation.ResetOptions{SkipIfResetSince: get(req.fields, "before", time.Time{})}
+	options := rotation.PasswordResetOptions{SkipIfResetSince: get(req.fields, "before", time.Time{})}
 	if options.SkipIfResetSince.IsZero() {
 		options.SkipIfResetSince = clock.Now() // also reset the users that were invalidated earlier
 	}
@@ -84,7 +84,7 @@ func (r retireHandlers) invalidate(ctx context.Context, req request) (*logical.R
 
 	if snapshot, found := r.cache.Snapshot(req.name); found {
 		snapshot.Mount = shell.AnyMount
-		resets = append(resets, account.SecretInvalidationResults(snapshot, entry.FormerUsers(), options.SkipIfResetSince)...)
+		resets = append(resets, account.ClientSecretResetReports(snapshot, entry.FormerUsers(), options.SkipIfResetSince)...)
 	}
 
 	incomplete := account.IncompleteResetMessages(resets)

@@ -58,7 +58,7 @@ tries a rejected password again, within operator_login_budget.
 // movePod applies an approved move to the pod's integrations and directories, one after the other, for about moveBatchTime. If entries
 // remain, the response's field next says where the following request continues.
 func (b *backend) movePod(ctx context.Context, req request) (*logical.Response, error) {
-	move, err := permittedMove(ctx, b.store, req)
+	move, err := loadValidMoveApproval(ctx, b.store, req)
 	if err != nil {
 		return nil, err
 	}
@@ -109,15 +109,15 @@ func moveEntry(ctx context.Context, writer *rotation.Writer, req request, move s
 	return row
 }
 
-// permittedMove returns the approved move that the request names. It returns an error if the approval has expired, if the request's id does
+// loadValidMoveApproval returns the approved move that the request names. It returns an error if the approval has expired, if the request's id does
 // not match, or if the request has no id although the move's target has changed recently.
-func permittedMove(ctx context.Context, s *store.Store, req request) (store.MoveApproval, error) {
+func loadValidMoveApproval(ctx context.Context, s *store.Store, req request) (store.MoveApproval, error) {
 	move, err := s.LoadMove(ctx, req.name)
 	if err != nil {
 		return move, err
 	}
 
-	changes, err := s.DiffFormerMoveTargets(ctx, move)
+	changes, err := s.DiffEarlierMoveApprovals(ctx, move)
 	switch {
 	case err != nil:
 		return move, err

@@ -87,11 +87,11 @@ func (b *backend) moveWrite(ctx context.Context, req request) (*logical.Response
 	warnings := slices.Concat(fromWarnings, toWarnings, certWarnings)
 
 	move := store.MoveApproval{
-		Name:    req.name,
-		ID:      rand.Text(),
-		From:    from,
-		To:      to,
-		Expires: clock.Now().Add(store.MoveLifetime),
+		ApprovalName: req.name,
+		ID:           rand.Text(),
+		From:         from,
+		To:           to,
+		Expires:      clock.Now().Add(store.MoveLifetime),
 	}
 	if req.fields.hasValue("new_ca_cert") { // without new_ca_cert, each entry keeps its own CA certificate
 		move.CACert = &caCert
@@ -137,7 +137,7 @@ func (b *backend) moveRead(ctx context.Context, req request) (*logical.Response,
 }
 
 func moveResponseData(ctx context.Context, s *store.Store, move store.MoveApproval) (map[string]any, error) {
-	changes, err := s.DiffFormerMoveTargets(ctx, move)
+	changes, err := s.DiffEarlierMoveApprovals(ctx, move)
 	data := map[string]any{
 		"id":                 move.ID,
 		"server_url":         move.From,

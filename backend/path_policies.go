@@ -181,7 +181,7 @@ func pathPolicies(b *backend) *framework.Path {
 	return &framework.Path{
 		Pattern:        nounPolicies + "/" + namePattern + "$",
 		Fields:         fields,
-		ExistenceCheck: existence(b, b.cache.Policy),
+		ExistenceCheck: existenceCheck(b, b.cache.Policy),
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.CreateOperation: write("create", summary),
 			logical.UpdateOperation: write("update", summary),
@@ -277,7 +277,7 @@ func (b *backend) policyAfterWrite(ctx context.Context, req request, old account
 
 	if !found && !req.fields.hasValue("password_max_age") {
 		byDefault, _ := b.cache.Policy(store.DefaultPolicyName)
-		warnings = append(warnings, capMaxAgeByDefaultPolicy(&next, byDefault.PasswordMaxAge)...)
+		warnings = append(warnings, capNewPolicyMaxAge(&next, byDefault.PasswordMaxAge)...)
 	}
 	if req.fields.hasValue("rotation_schedule") {
 		warnings = append(warnings, account.RotationCronWarnings(next.RotationSchedule)...)
@@ -292,7 +292,7 @@ func (b *backend) policyAfterWrite(ctx context.Context, req request, old account
 		warnings = append(warnings, singleAccountRotationWarning(singleAccounts...))
 	}
 
-	return next, slices.Concat(warnings, lifetimeWarnings(b.cache, req.name, next), ineffectiveScheduleWarnings(b.cache, req.name, next)), nil
+	return next, slices.Concat(warnings, lifetimeOverrideWarnings(b.cache, req.name, next), ineffectiveScheduleWarnings(b.cache, req.name, next)), nil
 }
 
 func (b *backend) policyDelete(ctx context.Context, req request) (*logical.Response, error) {

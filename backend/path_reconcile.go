@@ -112,7 +112,7 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 	if !slices.Contains(reconcileActions(), action) {
 		return nil, usererror.BadRequest("action is required and must be one of %s", strings.Join(reconcileActions(), ", "))
 	}
-	side, err := reconcileSide(req.fields)
+	side, err := parseReconcileSide(req.fields)
 	if err != nil {
 		return nil, err
 	}
@@ -207,7 +207,7 @@ func (b *backend) applyCountReset(ctx context.Context, req request, snapshot acc
 	return b.engine.RecordCountReset(ctx, snapshot.Integration.Account(), snapshot.Policy)
 }
 
-func reconcileSide(f fields) (account.Side, error) {
+func parseReconcileSide(f fields) (account.Side, error) {
 	switch side := account.Side(get(f, "account", string(account.SideCurrent))); side {
 	case account.SideCurrent, account.SideStandby:
 		return side, nil
@@ -250,7 +250,7 @@ func (b *backend) reconcilePassword(
 }
 
 // reconcileError returns the error for a result of Reconcile, or nil if the password was stored.
-func reconcileError(result rotation.Reconciled, err error, owner account.PasswordOwner, o account.ReconcileOptions, serverURL string) error {
+func reconcileError(result rotation.ReconcileResult, err error, owner account.PasswordOwner, o account.ReconcileOptions, serverURL string) error {
 	switch {
 	case errors.Is(err, rotation.ErrRunning), errors.Is(err, store.ErrConcurrentChange):
 		return usererror.New(usererror.RotationOpen, "nothing changed, because a rotation is running: "+

@@ -72,15 +72,15 @@ func (b *backend) releasePod(ctx context.Context, req request) (*logical.Respons
 }
 
 // releaseWarnings says for which accounts a release has sent no login, and which still fail.
-func releaseWarnings(r rotation.PodRelease) (warnings []string) {
+func releaseWarnings(r rotation.PodReleaseResult) (warnings []string) {
 	if len(r.Released)+len(r.Held) == 0 {
 		warnings = append(warnings, "no login was sent for an integration, because none on this pod is held, except perhaps paused ones")
 	}
 	warnings = append(warnings, deniedLoginWarnings(r)...)
 
-	if len(r.Untested) > 0 {
-		warnings = append(warnings, "there is no result yet for "+ownerListText(r.Untested)+", and the release continues: "+
-			"in a minute, run `vault read MOUNT/"+r.Untested[0].StatusPath()+"`")
+	if len(r.TimedOut) > 0 {
+		warnings = append(warnings, "there is no result yet for "+ownerListText(r.TimedOut)+", and the release continues: "+
+			"in a minute, run `vault read MOUNT/"+r.TimedOut[0].StatusPath()+"`")
 	}
 	if len(r.TestedButHeld) > 0 {
 		warnings = append(warnings, "no login was accepted for "+ownerListText(r.TestedButHeld)+", and about five failed logins lock an account: "+
@@ -104,14 +104,14 @@ func ownerListText(owners []account.PasswordOwner) string {
 
 // deniedLoginWarnings returns one warning for each reason for which the lockout guard denied logins of a pod's release. A warning lists the
 // accounts denied for that reason, and uses the latest time at which one of their denials ends.
-func deniedLoginWarnings(r rotation.PodRelease) (warnings []string) {
+func deniedLoginWarnings(r rotation.PodReleaseResult) (warnings []string) {
 	denials := r.Denials
 	for len(denials) > 0 {
 		first := denials[0]
 		var owners []account.PasswordOwner
 		var others []rotation.ReleaseDenial
 		for _, d := range denials {
-			if d.Decision.Denial != first.Decision.Denial || d.Decision.IncludesReaderFailures != first.Decision.IncludesReaderFailures {
+			if d.Decision.Denial != first.Decision.Denial || d.Decision.DeniedForReaderFailures != first.Decision.DeniedForReaderFailures {
 				others = append(others, d)
 				continue
 			}
@@ -120,10 +120,10 @@ func deniedLoginWarnings(r rotation.PodRelease) (warnings []string) {
 		}
 
 		// count_reset applies to every held account of the pod, so advise it only if this warning lists all of those accounts.
-		namesAll := len(owners) == len(r.Denials)+len(r.TestedButHeld)+len(r.Untested)
+		namesAll := len(owners) == len(r.Denials)+len(r.TestedButHeld)+len(r.TimedOut)
 		why := wording.DenialTextFor(first.Owner, first.Decision, "")
 		switch {
-		case first.Decision.IncludesReaderFailures && r.AccountToResetFirst != nil:
+		case first.Decision.DeniedForReaderFailures && r.AccountToResetFirst != nil:
 			why = wording.ResetFirstAdvice(*r.AccountToResetFirst, first.Decision)
 		case first.Decision.Denial == lockout.DenyRefusedInARow && namesAll:
 			why = wording.DenialText(first.Decision) + "; after you have done that for each, repeat this command with count_reset=true"

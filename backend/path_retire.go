@@ -93,7 +93,7 @@ func (r retireHandlers) retire(ctx context.Context, req request) (*logical.Respo
 		retired = change.Entry
 	}
 
-	options := rotation.ResetOptions{IncludeForgottenUser: force}
+	options := rotation.PasswordResetOptions{IncludeForgottenUser: force}
 	if force {
 		options.SkipIfResetSince = now // also reset the users that were invalidated earlier
 	}
@@ -102,7 +102,7 @@ func (r retireHandlers) retire(ctx context.Context, req request) (*logical.Respo
 			return nil, err
 		}
 	}
-	var resets []account.UserResetReport
+	var resets []account.PasswordResetReport
 	if invalidate {
 		resets = r.engine.PlanPasswordResets(req.name, retired, options)
 	}
@@ -118,7 +118,7 @@ func (r retireHandlers) retire(ctx context.Context, req request) (*logical.Respo
 	// An application that has read the password recently may still need it.
 	readers := r.cache.RecentReaders(req.name, now)
 	warnings := passwordStillReadWarnings(req.name, readers)
-	if hasPassword && account.UsageHistoryTooShort(cached.ReadsSince, now) {
+	if hasPassword && account.UsageHistoryTooShort(cached.ReadsRecordedSince, now) {
 		warnings = append(warnings, account.ShortUsageHistoryWarning)
 	}
 	if len(readers) > 0 && !force {
@@ -171,7 +171,7 @@ func (r retireHandlers) removePasswords(ctx context.Context, req request) error 
 }
 
 // invalidateRetired resets the passwords in Oracle after they were removed from Vault. It returns an error if an old one may still work.
-func (r retireHandlers) invalidateRetired(ctx context.Context, name string, options rotation.ResetOptions) ([]account.UserResetReport, error) {
+func (r retireHandlers) invalidateRetired(ctx context.Context, name string, options rotation.PasswordResetOptions) ([]account.PasswordResetReport, error) {
 	resets, err := r.engine.ResetUnheldPasswords(ctx, name, options)
 	if open := account.IncompleteResetMessages(resets); err == nil && len(open) > 0 {
 		err = usererror.New(usererror.RotationFailed, "the password is removed from Vault, but %s", strings.Join(open, "; and "))
@@ -182,8 +182,10 @@ func (r retireHandlers) invalidateRetired(ctx context.Context, name string, opti
 
 // invalidationHasWork reports whether an invalidation has anything left to do: a user to reset, a user to report because its old password
 // may still work, or the fact to store in entry that all old passwords are invalidated.
-func invalidationHasWork(resets []account.UserResetReport, entry store.IntegrationEntry) bool {
-	return slices.ContainsFunc(resets, func(r account.UserResetReport) bool { return r.Result == account.ResetWouldInvalidate || !r.Complete }) ||
+func invalidationHasWork(resets []account.PasswordResetReport, entry store.IntegrationEntry) bool {
+	return slices.ContainsFunc(resets, func(r account.PasswordResetReport) bool {
+		return r.Result == account.ResetWouldInvalidate || !r.Complete
+	}) ||
 		(account.AllInvalidated(resets) && !entry.OldPasswordsInvalidated)
 }
 
@@ -207,9 +209,9 @@ func (r retireHandlers) checkTokensWork(name string, now time.Time) error {
 }
 
 // answer returns the response of retire/, with a warning for each user that is skipped or unverified.
-func (r retireHandlers) answer(req request, result string, resets []account.UserResetReport, warnings []string) *logical.Response {
+func (r retireHandlers) answer(req request, result string, resets []account.PasswordResetReport, warnings []string) *logical.Response {
 	entry, _ := r.cache.EntryOf(req.name)
-	data := map[string]any{"result": result, "invalidated": r.cache.PasswordInvalidated(entry)}
+	data := map[string]any{"result": result, "invalidated": r.cache.OldPasswordsStillInvalid(entry)}
 	if len(resets) > 0 {
 		data["users"] = resetsAnswer(req, resets)
 	}

@@ -80,7 +80,7 @@ func pathSigners(b *backend) *framework.Path {
 	return &framework.Path{
 		Pattern:        nounSigners + "/" + namePattern + "$",
 		Fields:         fields,
-		ExistenceCheck: existence(b, b.cache.Signer),
+		ExistenceCheck: existenceCheck(b, b.cache.Signer),
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.CreateOperation: write("create", summary),
 			logical.UpdateOperation: write("update", summary),
@@ -207,12 +207,12 @@ func signerUnservedWarnings(cache *store.Cache, name string) []string {
 	for _, integration := range cache.IntegrationsUsingSigner(name) {
 		switch s, _ := cache.Snapshot(integration); {
 		case s.Token == nil: // a concurrent write removed the signer
-		case s.Token.NotServedErr != nil:
+		case s.Token.SignerAllowlistErr != nil:
 			excluded = append(excluded, integration)
 			if !s.Integration.NoPassword {
 				excludedWithPassword = append(excludedWithPassword, integration)
 			}
-		case s.Token.StandbyNotServedErr != nil:
+		case s.Token.StandbySignerAllowlistErr != nil:
 			standbyExcluded = append(standbyExcluded, integration)
 		}
 	}

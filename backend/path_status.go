@@ -58,7 +58,7 @@ func (b *backend) statusOf(req request) (*logical.Response, error) {
 	}
 	snapshot = snapshot.WithMount(req.MountPoint)
 	entry, _ := b.cache.EntryOf(name)
-	return &logical.Response{Data: b.status(snapshot, entry, clock.Now()), Warnings: snapshot.RuleViolationMessages}, nil
+	return &logical.Response{Data: b.status(snapshot, entry, clock.Now()), Warnings: snapshot.EntryValidationMessages}, nil
 }
 
 func (b *backend) statusList(_ context.Context, _ request) (*logical.Response, error) {

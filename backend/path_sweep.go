@@ -68,7 +68,7 @@ func (b *backend) sweep(ctx context.Context, req request) (*logical.Response, er
 		return nil, usererror.BadRequest("wait must be from 0s to %s", clock.Span(maxSweepWait))
 	}
 
-	plan := b.engine.Plan(clock.Now())
+	plan := b.engine.DueWork(clock.Now())
 	if get(req.fields, "dry_run", false) {
 		return sweepAnswer(progressFromPlan(plan, limit)), nil
 	}
@@ -84,7 +84,7 @@ func (b *backend) sweep(ctx context.Context, req request) (*logical.Response, er
 	// The sweep's progress omits the due jobs that limit left out. Plan again to include them in Remaining.
 	progress := running.Progress()
 	if limit > 0 {
-		progress.Remaining = max(progress.Remaining, progressFromPlan(b.engine.Plan(clock.Now()), 0).Remaining)
+		progress.Remaining = max(progress.Remaining, progressFromPlan(b.engine.DueWork(clock.Now()), 0).Remaining)
 	}
 	return sweepAnswer(progress), nil
 }

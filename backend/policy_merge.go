@@ -52,10 +52,10 @@ func mergeCheckTimes(p account.Policy, f fields) account.Policy {
 	return p
 }
 
-// capMaxAgeByDefaultPolicy lowers the password_max_age of a new policy to lifetime, the value in the policy "default", and returns a warning
+// capNewPolicyMaxAge lowers the password_max_age of a new policy to lifetime, the value in the policy "default", and returns a warning
 // that says so. The pod determines how long passwords live, so with a longer value the engine would miss an expiry. If the lower value
 // would make p invalid, the function only warns.
-func capMaxAgeByDefaultPolicy(p *account.Policy, lifetime time.Duration) []string {
+func capNewPolicyMaxAge(p *account.Policy, lifetime time.Duration) []string {
 	if lifetime == 0 || lifetime >= p.PasswordMaxAge {
 		return nil
 	}

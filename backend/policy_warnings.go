@@ -56,9 +56,9 @@ func soleNameOrPlaceholder(names []string) string {
 	return "NAME"
 }
 
-// lifetimeWarnings returns at most one warning, if an identity domain's password lifetime overrides password_max_age or
+// lifetimeOverrideWarnings returns at most one warning, if an identity domain's password lifetime overrides password_max_age or
 // rotate_before_expiry for an integration of the named policy. The argument next is the policy after the write.
-func lifetimeWarnings(cache *store.Cache, policy string, next account.Policy) []string {
+func lifetimeOverrideWarnings(cache *store.Cache, policy string, next account.Policy) []string {
 	now := clock.Now()
 	next.Modified = now
 	for _, name := range cache.NamesWith(func(e store.IntegrationEntry) bool { return e.Policy == policy }) {

@@ -23,7 +23,7 @@ type storedPasswordIdentity struct {
 
 func storedPasswordKeyOf(s account.Snapshot) storedPasswordIdentity {
 	i := s.Integration
-	return storedPasswordIdentity{entryID: i.ID, user: account.IDOf(i.Username, ""), setAtUnixNano: i.PasswordSet.UnixNano()}
+	return storedPasswordIdentity{entryID: i.ID, user: account.IDOf(i.Username, ""), setAtUnixNano: i.PasswordSetAt.UnixNano()}
 }
 
 // accountsWith returns a snapshot of each account of the matching integrations, and then of each named directory's own account. It yields
@@ -68,7 +68,7 @@ func expiriesOf(accounts iter.Seq[account.Snapshot]) map[storedPasswordIdentity]
 
 		// If a write detaches an identity domain, the password's date as the domain showed it becomes the stored date, which changes the
 		// key. Record the expiry under that key too.
-		s.Integration.PasswordSet, _ = s.PasswordSet()
+		s.Integration.PasswordSetAt, _ = s.PasswordSet()
 		expiries[storedPasswordKeyOf(s)] = s.Expiry()
 	}
 	return expiries

@@ -202,7 +202,7 @@ func (j judge) see(kind string, with []problem) sight {
 
 	data, err := json.Marshal(backend.StatusOf(j.mount.Backend, s, judged))
 	mounttest.Must(j.t, err)
-	status, err := estate.ReadStatus("m", "gl", data)
+	status, err := estate.ParseStatus("m", "gl", data)
 	mounttest.Must(j.t, err)
 	if status.Reason == account.ReasonModuleError { // a sight lasts for half an hour, so the engine's retry has failed too
 		status.LastSuccess = new(status.StateSince.Add(account.LastingFaultThreshold))

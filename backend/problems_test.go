@@ -63,7 +63,7 @@ func (k kinds) with(name string, problems ...problem) account.Snapshot {
 func withDomain(s *account.Snapshot) {
 	accounttest.WithView(accounttest.With(accounttest.Counted(0), func(v *oracle.UserStatus) { v.Rules.MaxAge = new(90 * account.Day) }))(s)
 	s.Integration.Rotation = account.RotationStatus{
-		Method: account.MethodDirectory, Phase: account.PhaseIdle, AnyPasswordWorked: true, StoredPasswordWorked: true,
+		Method: account.MethodDirectory, Phase: account.PhaseIdle, AnyPasswordEverWorked: true, StoredPasswordEverWorked: true,
 	}
 	s.Integration.CredentialStoredAt = accounttest.Start
 }
@@ -93,7 +93,7 @@ func problems() []problem {
 }
 
 func expiresIn(left time.Duration) accounttest.Change {
-	return func(s *account.Snapshot) { s.Integration.PasswordSet = judged.Add(left - 90*account.Day) }
+	return func(s *account.Snapshot) { s.Integration.PasswordSetAt = judged.Add(left - 90*account.Day) }
 }
 
 func domainShows(change func(*oracle.UserStatus)) accounttest.Change {
@@ -185,8 +185,8 @@ func rotationIn(phase account.RotationPhase, failures int) accounttest.Change {
 	return func(s *account.Snapshot) {
 		r := &s.Integration.Rotation
 		r.Phase = phase
-		r.Begun = judged.Add(-time.Hour)
-		r.SendDeadline = r.Begun
+		r.BeganAt = judged.Add(-time.Hour)
+		r.SendDeadline = r.BeganAt
 		r.SettleBackoff.Failures = failures
 		r.NewPasswordServed = phase == account.PhaseUnverified && !r.Pair
 	}
@@ -197,7 +197,7 @@ func vaultProblems() []problem {
 		{"disabled", "switch", nil, func(s *account.Snapshot) { s.Integration.Disabled = true }},
 		{"paused", "pause", nil, accounttest.WithPause(30 * account.Day)},
 		{"storage fails", "storage", nil, func(s *account.Snapshot) { s.StorageFailing = true }},
-		{"breaks a rule", "rules", nil, func(s *account.Snapshot) { s.RuleViolationMessages = []string{"A rule is broken."} }},
+		{"breaks a rule", "rules", nil, func(s *account.Snapshot) { s.EntryValidationMessages = []string{"A rule is broken."} }},
 		{"rotation unresolved", "rotation", hasBoth, rotationIn(account.PhaseUnresolved, 0)},
 		{"rotation unverified", "rotation", hasBoth, rotationIn(account.PhaseUnverified, 0)},
 		{"rotation unconfirmed", "rotation", isSingle, rotationIn(account.PhaseSent, 0)},
@@ -217,7 +217,7 @@ func tokenProblems() []problem {
 	return []problem{
 		{"token refused", "token", hasTokens, func(s *account.Snapshot) { s.Token.Record.LastLoginResult = account.LoginRefused }},
 		{"token denied", "token", hasTokens, func(s *account.Snapshot) { s.Token.Record.FailureReason = account.ReasonTokenDenied }},
-		{"not signed", "permission", hasSigner, func(s *account.Snapshot) { s.Token.NotServedErr = errors.New("not allowed") }},
+		{"not signed", "permission", hasSigner, func(s *account.Snapshot) { s.Token.SignerAllowlistErr = errors.New("not allowed") }},
 		{"signer disabled", "signer's switch", hasSigner, func(s *account.Snapshot) { s.Token.Signer.Disabled = true }},
 		{"signer refused", "signer", hasSigner, func(s *account.Snapshot) { s.Token.Signer.Health.State = account.SignerRefused }},
 		{"domain down", "signer", hasSigner, func(s *account.Snapshot) { s.Token.Signer.Health.State = account.SignerUnreachable }},

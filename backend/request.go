@@ -97,7 +97,7 @@ func (b *backend) serve(ctx context.Context, req *logical.Request, path *framewo
 		return nil, err
 	}
 
-	answer, err := b.frameworkFor(path, req.Operation).HandleRequest(ctx, withoutData(req))
+	answer, err := b.selectFrameworkBackend(path, req.Operation).HandleRequest(ctx, withoutData(req))
 	switch {
 	case !isWrite(req.Operation):
 		return answer, err
@@ -143,10 +143,10 @@ func needsCache(req *logical.Request) bool {
 	return true
 }
 
-// frameworkFor returns the framework.Backend that runs an operation. b.Backend asks Vault before each operation whether this node is a
+// selectFrameworkBackend returns the framework.Backend that runs an operation. b.Backend asks Vault before each operation whether this node is a
 // standby, which costs a quarter of a read's time. It is therefore used only for operations that a standby must forward to the active node.
 // All other operations use b.anyNodeBackend, which skips that call.
-func (b *backend) frameworkFor(path *framework.Path, operation logical.Operation) *framework.Backend {
+func (b *backend) selectFrameworkBackend(path *framework.Path, operation logical.Operation) *framework.Backend {
 	if handler, found := path.Operations[operation]; found {
 		if of := handler.Properties(); !of.ForwardPerformanceStandby && !of.ForwardPerformanceSecondary {
 			return b.anyNodeBackend
@@ -194,8 +194,8 @@ func (b *backend) checkStillExists(ctx context.Context, req *logical.Request) er
 	return err
 }
 
-// existence returns a callback that reports whether the named entry exists. Vault calls it to decide if a write is a create or an update.
-func existence[T any](b *backend, find func(name string) (T, bool)) framework.ExistenceFunc {
+// existenceCheck returns a callback that reports whether the named entry exists. Vault calls it to decide if a write is a create or an update.
+func existenceCheck[T any](b *backend, find func(name string) (T, bool)) framework.ExistenceFunc {
 	return func(ctx context.Context, _ *logical.Request, d *framework.FieldData) (bool, error) {
 		if err := b.cache.Load(ctx); err != nil {
 			return false, err
@@ -250,6 +250,6 @@ func handle(do operation) framework.OperationFunc {
 		if err != nil {
 			return nil, withQuotedSecretAdvice(withEncodingHint(err, r.fields), r.fields)
 		}
-		return withQuotedSecretWarning(withEncodingWarning(answer, r.fields), r.fields), nil
+		return withQuotedSecretWarning(withNonASCIIWarning(answer, r.fields), r.fields), nil
 	}
 }

@@ -71,8 +71,8 @@ func addDescriptiveFields(data map[string]any, e store.IntegrationEntry) {
 	addLists(data, map[string][]string{"former_usernames": e.FormerUsernames()})
 }
 
-// addClient adds the fields of an integration's client secret that are not secret to data.
-func addClient(data map[string]any, e store.IntegrationEntry) {
+// addOAuthClientFields adds the fields of an integration's client secret that are not secret to data.
+func addOAuthClientFields(data map[string]any, e store.IntegrationEntry) {
 	addTexts(data, map[string]string{"client_id": e.Username, "token_url": oracle.TokenURL(e.Client.DomainURL), "scope": e.Client.Scope})
 }
 
@@ -121,7 +121,7 @@ func moduleCodes(modules []oracle.Module) []string {
 }
 
 // resetsAnswer returns a row for each user of an invalidation.
-func resetsAnswer(req request, resets []account.UserResetReport) []map[string]any {
+func resetsAnswer(req request, resets []account.PasswordResetReport) []map[string]any {
 	users := []map[string]any{}
 	for _, reset := range resets {
 		user := map[string]any{

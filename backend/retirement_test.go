@@ -22,7 +22,7 @@ func reportedSince(m *mounttest.Mount, revision any) estate.Status {
 
 	raw, err := json.Marshal(changed[0])
 	mounttest.Must(m.T, err)
-	status, err := estate.ReadStatus("oracle-financials", "gl", raw)
+	status, err := estate.ParseStatus("oracle-financials", "gl", raw)
 	mounttest.Must(m.T, err)
 	return status
 }
@@ -63,7 +63,7 @@ func TestReminderRetiresNoPasswordBefore35RecordedDays(t *testing.T) {
 			if status.Retirement != step.want || strings.Contains(action, "/retire/") != step.retires {
 				t.Errorf("got %s and a reminder with %q, want %s and a retirement: %t", status.Retirement, action, step.want, step.retires)
 			}
-			if got := status.NextStep(time.Now()); got != step.next {
+			if got := status.NextMigrationStep(time.Now()); got != step.next {
 				t.Errorf("with %s, got the step %q, want %q", step.want, got, step.next)
 			}
 		}

@@ -123,7 +123,7 @@ func (b *backend) rotateForManager(ctx context.Context, req *logical.Request) er
 	}
 
 	policy := strings.TrimPrefix(req.Path, rotationJobPath(""))
-	due := slices.DeleteFunc(b.engine.Plan(clock.Now()), func(r sweep.Result) bool {
+	due := slices.DeleteFunc(b.engine.DueWork(clock.Now()), func(r sweep.Result) bool {
 		entry, found := b.cache.EntryOf(r.Name)
 		return r.Action != account.ActionRotate || !found || entry.Policy != policy
 	})

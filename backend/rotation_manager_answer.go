@@ -9,17 +9,17 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-// A rotationManagerCallResult says how a call to Vault's rotation manager ended.
-type rotationManagerCallResult string
+// A rotationManagerSyncResult says how a call to Vault's rotation manager ended.
+type rotationManagerSyncResult string
 
 const (
-	managerOK rotationManagerCallResult = "done"
+	managerOK rotationManagerSyncResult = "done"
 	// managerAbsent means that Vault has no manager that is compatible with this SDK.
-	managerAbsent rotationManagerCallResult = "absent"
+	managerAbsent rotationManagerSyncResult = "absent"
 	// managerUnanswered means that no answer came within managerTimeout. The call may still have taken effect.
-	managerUnanswered rotationManagerCallResult = "silent"
+	managerUnanswered rotationManagerSyncResult = "silent"
 	// managerFailed stands for any other error.
-	managerFailed rotationManagerCallResult = "refused"
+	managerFailed rotationManagerSyncResult = "refused"
 )
 
 // communityEditionErrorText is part of the error with which Vault's community edition answers calls to the rotation manager (vault/sdk
@@ -28,7 +28,7 @@ const communityEditionErrorText = "not supported in Vault community edition"
 
 // classifyManagerError classifies an error from Vault's rotation manager. Only the gRPC code and the text of the error reach a plugin. A Vault
 // with an SDK older than 0.24 returns Unimplemented. The community edition returns the generic code Internal, so its text is matched.
-func classifyManagerError(err error) rotationManagerCallResult {
+func classifyManagerError(err error) rotationManagerSyncResult {
 	switch code := status.Code(err); {
 	case err == nil:
 		return managerOK
@@ -41,7 +41,7 @@ func classifyManagerError(err error) rotationManagerCallResult {
 }
 
 // warning returns the warning for the operator who wrote or deleted the policy, or "" if none is needed.
-func (a rotationManagerCallResult) warning(registers bool, err error) string {
+func (a rotationManagerSyncResult) warning(registers bool, err error) string {
 	const ownSchedule = "the engine's own schedule rotates the passwords anyway"
 	const harmless = "its calls rotate only passwords that are due, so they do no harm"
 	switch {

@@ -17,10 +17,10 @@ import (
 func TestManagerErrorIsClassifiedByCodeAndText(t *testing.T) {
 	t.Parallel()
 	community := automatedrotationutil.ErrRotationManagerUnsupported.Error()
-	reached := map[rotationManagerCallResult]bool{}
+	reached := map[rotationManagerSyncResult]bool{}
 	for name, tt := range map[string]struct {
 		err     error
-		want    rotationManagerCallResult
+		want    rotationManagerSyncResult
 		written string // part of the warning when a schedule is written; empty for no warning
 		dropped string // part of the warning when a job is dropped
 	}{
@@ -76,7 +76,7 @@ func TestManagerErrorIsClassifiedByCodeAndText(t *testing.T) {
 		}
 	}
 
-	for _, answer := range []rotationManagerCallResult{managerOK, managerAbsent, managerUnanswered, managerFailed} {
+	for _, answer := range []rotationManagerSyncResult{managerOK, managerAbsent, managerUnanswered, managerFailed} {
 		if !reached[answer] {
 			t.Errorf("nothing is read as %q", answer)
 		}

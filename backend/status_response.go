@@ -25,7 +25,7 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 
 	cached, _ := b.cache.Integration(snapshot.Integration.Name)
 	usage := usageAnswer(b.cache, snapshot.Integration.Name, now)
-	addTimes(usage, map[string]time.Time{"password_reads_since": cached.ReadsSince})
+	addTimes(usage, map[string]time.Time{"password_reads_since": cached.ReadsRecordedSince})
 	data["usage"] = usage
 
 	// The remaining optional fields are added only if they apply to this integration.
@@ -34,7 +34,7 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 		addLists(change, map[string][]string{"added": last.Added, "removed": last.Removed})
 		data["roles_change"] = change
 	}
-	if b.cache.PasswordInvalidated(entry) {
+	if b.cache.OldPasswordsStillInvalid(entry) {
 		data["password_invalidated"] = true
 	}
 	if snapshot.Token != nil {
@@ -118,13 +118,13 @@ func accountStatus(snapshot account.Snapshot, verdict wording.ExplainedVerdict, 
 		"password_set_source":  setSource,
 		"consecutive_failures": checkResults.InconclusiveCheckCount,
 		"modules":              modulesAnswer(checkResults.Modules),
-		"checklist":            checklistAnswer(account.HandoverChecklistOf(snapshot)),
+		"checklist":            checklistAnswer(account.UserSetupChecklistOf(snapshot)),
 		"held":                 hold.Held,
 		"refused_logins":       hold.RefusedLogins,
 		"rules":                rulesAnswer(snapshot.ExpiryAndLockRules()),
 	}
 	addAdvice(data, verdict.Advice)
-	if snapshot.Refusal().Refused {
+	if snapshot.Refusal().StoredPasswordRefused {
 		data["password_refused"] = true
 		addTexts(data, map[string]string{"oracle_message": snapshot.OracleRefusalText()})
 	}
@@ -214,7 +214,7 @@ func modulesAnswer(findings []oracle.Finding) map[string]any {
 	return modules
 }
 
-func checklistAnswer(list account.HandoverChecklist) map[string]any {
+func checklistAnswer(list account.UserSetupChecklist) map[string]any {
 	return map[string]any{
 		"account_active":     string(list.AccountActive),
 		"role_assigned":      string(list.RoleAssigned),
@@ -227,7 +227,7 @@ func checklistAnswer(list account.HandoverChecklist) map[string]any {
 
 // usageAnswer returns the counts of an integration's reads, and the last readers of its password.
 func usageAnswer(cache *store.Cache, name string, now time.Time) map[string]any {
-	report := cache.Usage(name, now)
+	report := cache.SecretReadStats(name, now)
 	answer := map[string]any{
 		"reads_24h":   report.Reads24h,
 		"readers_24h": report.Readers24h,
@@ -296,7 +296,7 @@ func addLookupResult(data map[string]any, s account.Snapshot) {
 func rulesAnswer(rules account.ExpiryAndLockRules) map[string]any {
 	answer := map[string]any{
 		"password_max_age": seconds(rules.MaxAge),
-		"expiry_warning":   seconds(rules.Warning),
+		"expiry_warning":   seconds(rules.ExpiryWarningPeriod),
 		"source":           "policy",
 	}
 	if rules.MaxAgeFromDirectory {

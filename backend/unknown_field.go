@@ -115,7 +115,7 @@ func withoutRepeatedAdvice(explanations []string) []string {
 // checkNoIgnoredFields returns an error if a write or a deletion has a field that it would ignore.
 func (b *backend) checkNoIgnoredFields(path *framework.Path, req *logical.Request) error {
 	if isWrite(req.Operation) {
-		return b.checkFieldNames(path, withoutRedundantFields(path, req))
+		return b.checkFieldNames(path, withoutIgnorableFields(path, req))
 	}
 
 	for name, value := range req.Data {
@@ -128,10 +128,10 @@ func (b *backend) checkNoIgnoredFields(path *framework.Path, req *logical.Reques
 	return nil
 }
 
-// withoutRedundantFields returns a write's data without the unknown fields that can safely be ignored. These are empty lists and a field
+// withoutIgnorableFields returns a write's data without the unknown fields that can safely be ignored. These are empty lists and a field
 // "name" that repeats the last part of the path, both of which Bank-Vaults adds to every write, and an empty API token, which comes from a
 // connector's form.
-func withoutRedundantFields(path *framework.Path, req *logical.Request) map[string]any {
+func withoutIgnorableFields(path *framework.Path, req *logical.Request) map[string]any {
 	lastPart := req.Path[strings.LastIndex(req.Path, "/")+1:]
 	sent := maps.Clone(req.Data)
 	maps.DeleteFunc(sent, func(field string, value any) bool {

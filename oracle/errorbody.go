@@ -15,14 +15,14 @@ var htmlTitle = regexp.MustCompile(`(?is)<title[^>]*>(.*?)</title>`)
 func errorBodyMessage(header http.Header, body []byte) string {
 	if looksLikeHTML(header, body) {
 		if title := htmlTitle.FindSubmatch(body); title != nil {
-			return "an HTML page with the title " + quoted(string(title[1]))
+			return "an HTML page with the title " + trimAndQuote(string(title[1]))
 		}
 		return "an HTML page"
 	}
 
 	// An array may hold rows of business data.
 	isArray := json.Unmarshal(body, new([]json.RawMessage)) == nil
-	if texts := messages(body); len(texts) > 0 && !isArray {
+	if texts := errorBodyMessages(body); len(texts) > 0 && !isArray {
 		return texts[0]
 	}
 	return ""
@@ -37,7 +37,7 @@ var markup = regexp.MustCompile(`^\s*<|</\w+>`)
 // denialMessage returns the explanation in the body of a 401 or 403, or "" if there is none. An HTML page does not count as an explanation,
 // but plain text that a server labels as HTML does.
 func denialMessage(header http.Header, body []byte) string {
-	texts := slices.DeleteFunc(messages(body), onlyStatus.MatchString)
+	texts := slices.DeleteFunc(errorBodyMessages(body), onlyStatus.MatchString)
 	if len(texts) == 0 || (looksLikeHTML(header, body) && markup.MatchString(texts[0])) {
 		return ""
 	}
@@ -49,8 +49,8 @@ func denialMessage(header http.Header, body []byte) string {
 	return texts[0]
 }
 
-// messages returns the messages of a body in JSON or plain text, the most specific first. Servers mislabel both, so the content decides.
-func messages(body []byte) []string {
+// errorBodyMessages returns the messages of a body in JSON or plain text, the most specific first. Servers mislabel both, so the content decides.
+func errorBodyMessages(body []byte) []string {
 	body = bytes.TrimSpace(bytes.TrimPrefix(body, []byte("\ufeff")))
 	if json.Valid(body) || bytes.HasPrefix(body, []byte("{")) {
 		return jsonMessages(body, maxMessageDepth)
@@ -99,4 +99,4 @@ func jsonMessages(value []byte, depth int) (texts []string) {
 	return texts
 }
 
-func quoted(text string) string { return `"` + strings.TrimSpace(text) + `"` }
+func trimAndQuote(text string) string { return `"` + strings.TrimSpace(text) + `"` }

@@ -124,9 +124,9 @@ func (s Response) set(ask request, userID string) SetResponse {
 	return setting
 }
 
-// RoundTrip sends one attempt of a request through trackingRoundTripper, with next as the transport.
+// RoundTrip sends one attempt of a request through attemptTrackingTransport, with next as the transport.
 func RoundTrip(request *http.Request, next func(*http.Request) (*http.Response, error)) (*http.Response, error) {
-	return (&trackingRoundTripper{next: roundTripper(next)}).RoundTrip(request)
+	return (&attemptTrackingTransport{next: roundTripper(next)}).RoundTrip(request)
 }
 
 type roundTripper func(*http.Request) (*http.Response, error)

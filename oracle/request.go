@@ -104,7 +104,7 @@ func (c *Client) do(ctx context.Context, endpoint Endpoint, req request) Answer 
 	}
 
 	// trip records whether the last attempt connected and got a status. That decides whether to retry, and how to report a failure.
-	trip := &trackingRoundTripper{next: transport}
+	trip := &attemptTrackingTransport{next: transport}
 	retry := &requestRetryState{trip: trip, isLogin: req.auth.isLogin(), noJitter: c.NoJitter}
 	sender := &retryablehttp.Client{
 		HTTPClient: &http.Client{

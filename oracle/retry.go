@@ -17,7 +17,7 @@ import (
 )
 
 type requestRetryState struct {
-	trip         *trackingRoundTripper
+	trip         *attemptTrackingTransport
 	isLogin      bool // the request carries a password or a client's secret
 	noJitter     bool
 	attemptsMade int
@@ -69,7 +69,7 @@ func fitsBeforeDeadline(ctx context.Context, wait time.Duration) bool {
 }
 
 // transportFailure converts a transport error to an Answer.
-func transportFailure(err error, trip *trackingRoundTripper, auth credential) Answer {
+func transportFailure(err error, trip *attemptTrackingTransport, auth credential) Answer {
 	// The delivery says whether Oracle may have counted a login.
 	answer := Answer{Outcome: NoConnection, Delivery: NotSent}
 	switch {

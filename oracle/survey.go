@@ -71,7 +71,7 @@ func (c *Client) SurveyByToken(ctx context.Context, endpoint Endpoint, token sec
 }
 
 func (c *Client) survey(ctx context.Context, endpoint Endpoint, auth credential, modules []ModuleProbes) SurveyResult {
-	s := survey{
+	s := moduleSurvey{
 		findings: SurveyResult{Login: LoginUnproved},
 		ask: func(resource string) Answer {
 			return c.do(ctx, endpoint, probeRequest(auth, resource))
@@ -86,8 +86,8 @@ func (c *Client) survey(ctx context.Context, endpoint Endpoint, auth credential,
 	return s.result(modules)
 }
 
-// A survey holds the state of one call of Survey.
-type survey struct {
+// A moduleSurvey holds the state of one call of Survey.
+type moduleSurvey struct {
 	ask                func(resource string) Answer
 	findings           SurveyResult
 	ended              bool
@@ -102,7 +102,7 @@ type probeAttempt struct {
 }
 
 // tryResources requests a module's candidate resources in order until one exists on the pod.
-func (s *survey) tryResources(probes ModuleProbes) (attempts []probeAttempt) {
+func (s *moduleSurvey) tryResources(probes ModuleProbes) (attempts []probeAttempt) {
 	for _, resource := range probes.Candidates {
 		if s.ended {
 			break
@@ -120,7 +120,7 @@ func (s *survey) tryResources(probes ModuleProbes) (attempts []probeAttempt) {
 // repeatStray403s repeats each module's first request that got an inconclusive 403, because gateways send stray ones. If nothing has proved
 // the login and more than one request got such a 403, it repeats none: a gateway may be hiding a 401, and more requests could then lock the
 // account.
-func (s *survey) repeatStray403s() {
+func (s *moduleSurvey) repeatStray403s() {
 	if s.findings.Login != LoginAccepted && len(s.inconclusive403Attempts()) > 1 {
 		return
 	}
@@ -135,12 +135,12 @@ func (s *survey) repeatStray403s() {
 func (a probeAttempt) gotInconclusive403() bool { return isInconclusive403(a.answer) }
 
 // inconclusive403Attempts returns the attempts of all modules that got an inconclusive 403.
-func (s *survey) inconclusive403Attempts() []probeAttempt {
+func (s *moduleSurvey) inconclusive403Attempts() []probeAttempt {
 	return slices.DeleteFunc(slices.Concat(s.attemptsByModule...), func(a probeAttempt) bool { return !a.gotInconclusive403() })
 }
 
 // result returns the findings of a survey that has sent all its requests.
-func (s *survey) result(modules []ModuleProbes) SurveyResult {
+func (s *moduleSurvey) result(modules []ModuleProbes) SurveyResult {
 	if blocked := s.inconclusive403Attempts(); s.findings.Login == LoginUnproved && len(blocked) > 0 {
 		return SurveyResult{Login: LoginUnproved, Cause: blocked[0].answer, CauseProbe: blocked[0].resource}
 	}
@@ -197,7 +197,7 @@ func shouldTryNextProbe(answer Answer) bool {
 }
 
 // probeAndUpdateResult sends one request, updates the login result from its answer, and ends the survey if necessary.
-func (s *survey) probeAndUpdateResult(resource string) Answer {
+func (s *moduleSurvey) probeAndUpdateResult(resource string) Answer {
 	answer := s.ask(resource)
 	s.findings.Cause = answer
 	s.findings.CauseProbe = resource

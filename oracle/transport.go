@@ -59,7 +59,7 @@ func (t *transports) forRoots(caCert string) (*http.Transport, error) {
 		t.byRoot = map[string]*http.Transport{}
 	}
 
-	transport := newTransport(roots)
+	transport := newNoKeepAliveTransport(roots)
 	transport.DialTLSContext = t.dial
 	t.byRoot[caCert] = transport
 	return transport, nil
@@ -73,9 +73,9 @@ func (t *transports) close() {
 	}
 }
 
-// newTransport returns an HTTP/1.1 transport that never reuses a connection. If a reused connection breaks before the response, net/http
+// newNoKeepAliveTransport returns an HTTP/1.1 transport that never reuses a connection. If a reused connection breaks before the response, net/http
 // silently repeats a GET. The repeat would be a second login, which the lockout guard could not count.
-func newTransport(roots *x509.CertPool) *http.Transport {
+func newNoKeepAliveTransport(roots *x509.CertPool) *http.Transport {
 	dialer := &net.Dialer{Timeout: dialTimeout}
 	return &http.Transport{
 		Proxy:                  http.ProxyFromEnvironment,
@@ -86,7 +86,7 @@ func newTransport(roots *x509.CertPool) *http.Transport {
 				return nil, err
 			}
 
-			// net/http detaches ctx from the request's deadline but keeps its values, so trackingRoundTripper passes the deadline as a value.
+			// net/http detaches ctx from the request's deadline but keeps its values, so attemptTrackingTransport passes the deadline as a value.
 			deadline, bounded := ctx.Value(deadlineKey{}).(time.Time)
 			if bounded {
 				// Without a deadline, a stalled handshake would continue forever after its request has ended.
@@ -126,18 +126,18 @@ func (c *deadlineConn) Write(data []byte) (int, error) {
 // isOver reports whether the deadline has passed by the monotonic clock or by the wall clock.
 func isOver(deadline, now time.Time) bool { return clock.Left(deadline, now) <= 0 }
 
-// A trackingRoundTripper is the http.RoundTripper for one request and its retries. It records how far the latest attempt got.
-type trackingRoundTripper struct {
+// An attemptTrackingTransport is the http.RoundTripper for one request and its retries. It records how far the latest attempt got.
+type attemptTrackingTransport struct {
 	next      http.RoundTripper
 	connected atomic.Bool
 	status    int // 0 until a response arrives
 }
 
 // mayHaveReachedServer reports whether the latest attempt completed its TLS handshake, and so may have reached the server.
-func (r *trackingRoundTripper) mayHaveReachedServer() bool { return r.connected.Load() }
+func (r *attemptTrackingTransport) mayHaveReachedServer() bool { return r.connected.Load() }
 
 // RoundTrip implements http.RoundTripper. It fails if the deadline has passed. An attempt in progress is stopped by deadlineConn.
-func (r *trackingRoundTripper) RoundTrip(request *http.Request) (*http.Response, error) {
+func (r *attemptTrackingTransport) RoundTrip(request *http.Request) (*http.Response, error) {
 	// Forget the previous attempt.
 	r.connected.Store(false)
 	r.status = 0

@@ -81,14 +81,14 @@ const (
 	ownPasswordChange
 )
 
-// attemptRules say when an attempt is skipped, and how the login ledger records it.
-type attemptRules struct {
+// loginAttemptRules say when an attempt is skipped, and how the login ledger records it.
+type loginAttemptRules struct {
 	skipRejected           bool // skip a password that Oracle refused recently
 	skipPredictedRefusal   bool // skip a recently refused password while the directory shows a reason for the refusal
 	skipReplacedByRotation bool // skip a password that a rotation has replaced
-	// skipJustReplaced skips a password that a write is replacing. The write's accepted login ends a hold, and a check that was waiting for
+	// skipReplacedByWrite skips a password that a write is replacing. The write's accepted login ends a hold, and a check that was waiting for
 	// the hold to end must not send the old password before the write has stored the new one.
-	skipJustReplaced bool
+	skipReplacedByWrite bool
 
 	isRelease             bool // an operator lifts a hold, so a refusal may mean that Oracle is still unlocking the account
 	mayBeRotationPassword bool // the password may have been set by a rotation
@@ -97,32 +97,32 @@ type attemptRules struct {
 }
 
 // rules returns the rules for an attempt of this kind.
-func (k AttemptKind) rules() attemptRules {
+func (k AttemptKind) rules() loginAttemptRules {
 	switch k {
 	case lookupOrToken, storedLogin:
 	case engineCheck:
-		return attemptRules{skipJustReplaced: true}
+		return loginAttemptRules{skipReplacedByWrite: true}
 	case holdRelease:
-		return attemptRules{isRelease: true}
+		return loginAttemptRules{isRelease: true}
 	case writtenLogin:
-		return attemptRules{skipRejected: true, skipReplacedByRotation: true}
+		return loginAttemptRules{skipRejected: true, skipReplacedByRotation: true}
 	case confirmedLogin:
-		return attemptRules{skipRejected: true}
+		return loginAttemptRules{skipRejected: true}
 	case writtenRetry:
-		return attemptRules{skipPredictedRefusal: true, skipReplacedByRotation: true}
+		return loginAttemptRules{skipPredictedRefusal: true, skipReplacedByRotation: true}
 	case confirmedRetry:
-		return attemptRules{skipPredictedRefusal: true}
+		return loginAttemptRules{skipPredictedRefusal: true}
 	case rotationLogin:
-		return attemptRules{mayBeRotationPassword: true}
+		return loginAttemptRules{mayBeRotationPassword: true}
 	case rotationRelease:
-		return attemptRules{mayBeRotationPassword: true, isRelease: true}
+		return loginAttemptRules{mayBeRotationPassword: true, isRelease: true}
 	case rotationProof:
-		return attemptRules{mayBeRotationPassword: true, followsPasswordSet: true}
+		return loginAttemptRules{mayBeRotationPassword: true, followsPasswordSet: true}
 	case invalidationProof:
-		return attemptRules{followsPasswordSet: true}
+		return loginAttemptRules{followsPasswordSet: true}
 	case ownPasswordChange:
-		return attemptRules{changesPassword: true}
+		return loginAttemptRules{changesPassword: true}
 	}
 
-	return attemptRules{}
+	return loginAttemptRules{}
 }

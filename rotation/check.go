@@ -39,7 +39,7 @@ func (e *Engine) Check(ctx context.Context, req CheckRequest) (lockout.Decision,
 	// This check may be the first login to one of the directory's pods. The directory then stores that pod as its own.
 	defer e.store.TryBindDirectoryPods(ctx, planned.Integration.Directory)
 
-	tokenLimit := tokenTestTimeLimitOf(ctx)
+	tokenLimit := tokenLoginTimeLimitOf(ctx)
 	tokenLimit.alsoTestsPassword = len(plan.passwordSides) > 0 && req.Trigger != TriggerSchedule
 
 	if req.Permit != nil && plan.holdsPermitThroughout() {

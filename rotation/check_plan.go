@@ -90,7 +90,7 @@ func (p checkPlan) holdsPermitThroughout() bool { return p.testsToken || len(p.p
 // skipsPasswordTests reports whether the check stops after testing the token and tests no password, given the integration's latest snapshot. If
 // Oracle seems to have ended password logins and rejects the token too, the account may be locked, so only an operator may send the password.
 func (p checkPlan) skipsPasswordTests(req CheckRequest, s account.Snapshot) bool {
-	return len(p.passwordSides) == 0 || (req.Trigger.Initiator() == lockout.ByEngine && s.PasswordChecksSuspended())
+	return len(p.passwordSides) == 0 || (req.Trigger.Initiator() == lockout.ByEngine && s.PasswordChecksAwaitTokens())
 }
 
 // retestsToken reports whether the check ends with a test of the token, given the snapshots before and after it tested the passwords.

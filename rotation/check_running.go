@@ -2,21 +2,21 @@ package rotation
 
 import "sync"
 
-// runningChecks counts the password checks that this process is running. Its zero value is ready for concurrent use.
-type runningChecks struct {
+// runningCheckCounter counts the password checks that this process is running. Its zero value is ready for concurrent use.
+type runningCheckCounter struct {
 	mu            sync.Mutex
 	byIntegration map[string]int // the number of running checks; a pair can have one for each account
 }
 
 // has reports whether a password of the integration is being checked.
-func (r *runningChecks) has(name string) bool {
+func (r *runningCheckCounter) has(name string) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.byIntegration[name] > 0
 }
 
 // begin marks a check as running until end is called.
-func (r *runningChecks) begin(name string) (end func()) {
+func (r *runningCheckCounter) begin(name string) (end func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 

@@ -55,7 +55,7 @@ func (w *Writer) DeleteIntegration(ctx context.Context, name string, force bool)
 				"to delete every password that may be valid, run `vault delete MOUNT/integrations/%[2]s force=true`", phase, name)
 		}
 
-		if err := w.bindPods(ctx, entry); err != nil {
+		if err := w.bindSignerAndDirectoryPods(ctx, entry); err != nil {
 			return err
 		}
 		if err := tx.Delete(ctx, store.IntegrationRef(name)); err != nil || !found {

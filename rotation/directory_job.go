@@ -14,19 +14,19 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/sweep"
 )
 
-// directoryDue returns a directory's next action and when it is due.
-func (e *Engine) directoryDue(name string, now time.Time) (account.SweepAction, time.Time) {
-	action, due := e.directoryDueWithoutRetry(name, now)
+// nextDirectoryAction returns a directory's next action and when it is due.
+func (e *Engine) nextDirectoryAction(name string, now time.Time) (account.SweepAction, time.Time) {
+	action, due := e.directoryActionWithoutRetry(name, now)
 	if retry, _ := e.directories.nextRetry(name, now); !retry.IsZero() && (due.IsZero() || retry.Before(due)) {
 		return account.ActionCheck, retry
 	}
 	return action, due
 }
 
-// directoryDueWithoutRetry returns a directory's next routine action and when it is due, ignoring the retry of an unreachable directory. A
+// directoryActionWithoutRetry returns a directory's next routine action and when it is due, ignoring the retry of an unreachable directory. A
 // directory for an identity domain is checked only after a failed login, or if a signer uses the directory to renew certificates. Otherwise
 // the checks of its integrations are enough, because they use the directory's login.
-func (e *Engine) directoryDueWithoutRetry(name string, now time.Time) (account.SweepAction, time.Time) {
+func (e *Engine) directoryActionWithoutRetry(name string, now time.Time) (account.SweepAction, time.Time) {
 	known, found := e.cache.Directory(name)
 	if !found {
 		return account.ActionSkip, time.Time{}
@@ -47,9 +47,9 @@ func (e *Engine) directoryDueWithoutRetry(name string, now time.Time) (account.S
 	return account.ActionCheck, account.NextOAuthClientCheckAt(known.Health, s.Ledger, s.Policy, known.Entry.Modified, now)
 }
 
-func (e *Engine) directoryTimes(name string, now time.Time) (sweep.JobSchedule, bool) {
+func (e *Engine) directoryJobSchedule(name string, now time.Time) (sweep.JobSchedule, bool) {
 	known, found := e.cache.Directory(name)
-	_, due := e.directoryDue(name, now)
+	_, due := e.nextDirectoryAction(name, now)
 	return sweep.JobSchedule{Host: known.Entry.URL, DueAt: due}, found
 }
 
@@ -60,7 +60,7 @@ func (e *Engine) sweepDirectory(ctx context.Context, name string, result sweep.R
 		return result
 	}
 
-	action, due := e.directoryDue(name, clock.Now())
+	action, due := e.nextDirectoryAction(name, clock.Now())
 	if !isDue(due, clock.Now()) {
 		return result
 	}
@@ -76,10 +76,10 @@ func (e *Engine) sweepDirectory(ctx context.Context, name string, result sweep.R
 	options := RotateOptions{By: lockout.ByEngine, Actor: account.ActorEngine}
 
 	var err error
-	routine, routineDue := e.directoryDueWithoutRetry(name, clock.Now())
+	routine, routineDue := e.directoryActionWithoutRetry(name, clock.Now())
 	switch s := snapshot(); {
 	case routine == account.ActionCheck && isDue(routineDue, clock.Now()):
-		err = e.directories.checkDirectorySecret(ctx, name)
+		err = e.directories.checkClientSecret(ctx, name)
 	case action == account.ActionCheck:
 		err = e.directories.retryAndStoreHealth(ctx, name)
 	case s.Integration.Rotation.Phase != account.PhaseIdle:

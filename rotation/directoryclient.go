@@ -73,7 +73,9 @@ type timedLookup struct {
 	at time.Time
 }
 
-func (l timedLookup) timedStatus() TimedStatus { return TimedStatus{Status: l.Status, At: l.at} }
+func (l timedLookup) timedStatus() TimedStatus {
+	return TimedStatus{Status: l.Status, DirectoryAnsweredAt: l.at}
+}
 
 // LookupFuncFor returns a function that looks up the integration's user in its directory. It returns nil if the integration has no directory.
 func (c *DirectoryClient) LookupFuncFor(i account.Integration) LookupFunc {
@@ -104,7 +106,7 @@ func (c *DirectoryClient) lookUp(ctx context.Context, i account.Integration) (ti
 
 	at := clock.Now()
 	c.saveHealth(ctx, d.Directory, look)
-	c.store.RecordLookupAuditGap(ctx, i, look.Status)
+	c.store.DetectAuditGapFromLookup(ctx, i, look.Status)
 	return timedLookup{look, at}, nil
 }
 
@@ -138,7 +140,7 @@ func (c *DirectoryClient) lookUpWithDetachedLogin(ctx context.Context, d loadedD
 		if err == nil && held {
 			err = errDirectoryHeld
 		}
-		c.store.RecordLookupAuditGap(detached, i, look.Status)
+		c.store.DetectAuditGapFromLookup(detached, i, look.Status)
 
 		// Hand over the answer first, so that the caller has it even if storage is slow.
 		answered <- result{look, err}
@@ -211,14 +213,14 @@ func (d loadedDirectory) attempt(login func(context.Context) oracle.SurveyResult
 		Endpoint:    d.target.Endpoint,
 		Policy:      d.policy,
 		Fingerprint: d.Fingerprint,
-		DirectoryID: d.LookupDirectoryID,
+		DirectoryID: d.OwnUserLookupDirectoryID,
 		Login:       login,
 	}
 }
 
-// LogIn logs in to an identity domain under the lockout guard, so that a token for its OAuth client is cached. It triggers
+// LogInToCacheToken logs in to an identity domain under the lockout guard, so that a token for its OAuth client is cached. It triggers
 // the login by looking up a user.
-func (c *DirectoryClient) LogIn(ctx context.Context, name string) oracle.Answer {
+func (c *DirectoryClient) LogInToCacheToken(ctx context.Context, name string) oracle.Answer {
 	return c.logInAndSaveHealth(ctx, name, lockout.ByEngine)
 }
 
@@ -235,7 +237,7 @@ func (c *DirectoryClient) logInAndSaveHealth(ctx context.Context, name string, b
 
 	reload := func(ctx context.Context) (_ loadedDirectory, err error) {
 		d, err = c.load(ctx, name)
-		if err == nil && d.Rotating {
+		if err == nil && d.HasUnsettledRotation {
 			err = errDirectoryRotating
 		}
 		return d, err
@@ -266,8 +268,8 @@ func (c *DirectoryClient) Verify(
 	return look.LookupResult, decision, err
 }
 
-// checkDirectorySecret checks the client secret of an identity domain's directory, and stores the result as its health.
-func (c *DirectoryClient) checkDirectorySecret(ctx context.Context, name string) error {
+// checkClientSecret checks the client secret of an identity domain's directory, and stores the result as its health.
+func (c *DirectoryClient) checkClientSecret(ctx context.Context, name string) error {
 	ctx, cancel := c.detach(ctx)
 	defer cancel()
 
@@ -286,7 +288,7 @@ func (c *DirectoryClient) checkDirectorySecret(ctx context.Context, name string)
 	}
 
 	c.lookupClient.ForgetToken(d.target)
-	c.LogIn(ctx, name)
+	c.LogInToCacheToken(ctx, name)
 	return nil
 }
 
@@ -311,14 +313,14 @@ func (d loadedDirectory) permits(i account.Integration) error {
 	switch {
 	case d.ID != i.DirectoryID:
 		return errAnotherDirectory
-	case d.Rotating:
+	case d.HasUnsettledRotation:
 		return errDirectoryRotating
 	}
 	return d.CheckIntegrationAllowed(i.Name, i.Username, i.ServerURL)
 }
 
-// isDirectoryScopeError reports whether err means that the directory is not permitted to manage the user. A retry would not help.
-func isDirectoryScopeError(err error) bool {
+// isUserNotPermittedError reports whether err means that the directory is not permitted to manage the user. A retry would not help.
+func isUserNotPermittedError(err error) bool {
 	return errors.Is(err, account.ErrOwnUser) ||
 		errors.Is(err, account.ErrUserNotAllowed) ||
 		errors.Is(err, account.ErrHostNotServed) ||

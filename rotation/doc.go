@@ -1,7 +1,7 @@
 // Package rotation checks and rotates the credentials of one mount. It is the only package that starts a login to Oracle. It relies on
 // package account for decisions, and on package oracle to send requests.
 //
-// NewMount builds the parts, and package backend calls those that MountComponents lists. Each layer calls the layers listed below it. Only the
+// NewMountComponents builds the parts, and package backend calls those that MountComponents lists. Each layer calls the layers listed below it. Only the
 // scheduler (package sweep) calls back into the Engine:
 //
 //	Engine                      engine.go; check.go runs a check, schedule.go due work, and lookup_schedule.go the rounds of lookups

@@ -23,7 +23,7 @@ type Oracle interface {
 	Pinger
 	Surveyor
 	LookupClient
-	Setter
+	PasswordSetter
 	tokens.Issuer
 	TokenSurveyor
 	tokens.CertificateKeeper
@@ -51,9 +51,9 @@ type Engine struct {
 	rotator               *Rotator
 	sweeper               *sweep.Sweeper
 	recheckAndPolicyLocks keylock.Locks[string] // serializes the checks after clients' reports, and calls to Vault's rotation manager
-	close                 func()
+	closeOracleClient     func()
 
-	runningChecks runningChecks
+	runningChecks runningCheckCounter
 
 	directoriesChanged chan struct{} // signals a change of a directory or of the settings
 
@@ -70,16 +70,16 @@ type MountComponents struct {
 	Sweeper *sweep.Sweeper
 }
 
-// NewMount returns a MountComponents that is idle until its Engine is started. If client or jitter is nil, it uses a real client or random jitter.
-func NewMount(vault Vault, storage logical.Storage, client Oracle, jitter func() float64) MountComponents {
-	e := &Engine{vault: vault, jobs: jobs.NewGroup(), close: func() {}, directoriesChanged: make(chan struct{}, 1)}
+// NewMountComponents returns a MountComponents that is idle until its Engine is started. If client or jitter is nil, it uses a real client or random jitter.
+func NewMountComponents(vault Vault, storage logical.Storage, client Oracle, jitter func() float64) MountComponents {
+	e := &Engine{vault: vault, jobs: jobs.NewGroup(), closeOracleClient: func() {}, directoriesChanged: make(chan struct{}, 1)}
 	if jitter == nil {
 		jitter = randomJitter
 	}
 	if client == nil {
 		own := oracle.NewClient()
 		client = own
-		e.close = own.Close
+		e.closeOracleClient = own.Close
 	}
 
 	// The store reports each changed entry, so that its work is scheduled again.
@@ -162,7 +162,7 @@ func (e *Engine) runAuditPruneLoop(ctx context.Context) {
 // Stop refuses new work, waits briefly for running work, and then cancels it.
 func (e *Engine) Stop(context.Context) {
 	e.jobs.Stop(e.store.StopCachingPasswords) //nolint:contextcheck // the grace period applies even if Vault's context has ended
-	e.close()
+	e.closeOracleClient()
 }
 
 // InvalidateKey invalidates the cached copy of a storage key that another Vault node wrote.
@@ -174,7 +174,7 @@ func (e *Engine) RecordCountReset(ctx context.Context, user account.ID, policy a
 }
 
 // Reconcile uses one login to verify the password that an operator says is valid.
-func (e *Engine) Reconcile(ctx context.Context, owner account.PasswordOwner, o account.ReconcileOptions) (Reconciled, error) {
+func (e *Engine) Reconcile(ctx context.Context, owner account.PasswordOwner, o account.ReconcileOptions) (ReconcileResult, error) {
 	ctx, cancel := e.jobs.LoginContext(ctx)
 	defer cancel()
 	return e.rotator.Reconcile(ctx, owner, o)

@@ -19,8 +19,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// ResetOptions configure ResetUnheldPasswords.
-type ResetOptions struct {
+// PasswordResetOptions configure ResetUnheldPasswords.
+type PasswordResetOptions struct {
 	SkipIfResetSince     time.Time // a user whose password was invalidated, with proof, since this time is not reset again
 	IncludeForgottenUser bool      // reset the integration's own user even if an operator has told the engine to forget it
 }
@@ -48,25 +48,25 @@ func (e *Engine) CheckPasswordResettable(name string) error {
 }
 
 // PlanPasswordResets returns what ResetUnheldPasswords would do with each user if entry were stored. It changes nothing.
-func (e *Engine) PlanPasswordResets(name string, entry store.IntegrationEntry, o ResetOptions) []account.UserResetReport {
-	var resets []account.UserResetReport
-	for _, target := range e.resetTargets(name, entry, o) {
+func (e *Engine) PlanPasswordResets(name string, entry store.IntegrationEntry, o PasswordResetOptions) []account.PasswordResetReport {
+	var resets []account.PasswordResetReport
+	for _, target := range e.passwordResetTargets(name, entry, o) {
 		resets = append(resets, target.PlanReset(o.SkipIfResetSince))
 	}
 	return resets
 }
 
-func (e *Engine) resetTargets(name string, entry store.IntegrationEntry, o ResetOptions) []account.ResetTarget {
+func (e *Engine) passwordResetTargets(name string, entry store.IntegrationEntry, o PasswordResetOptions) []account.PasswordResetTarget {
 	entry.PasswordResetWaived = entry.PasswordResetWaived && !o.IncludeForgottenUser
 	return e.cache.ListPasswordResetTargets(name, entry)
 }
 
 // LookUpResetUsers asks the identity domain about each user that ResetUnheldPasswords would skip as already invalidated. If the domain
 // shows that the password has changed since, the next plan resets that user again.
-func (e *Engine) LookUpResetUsers(ctx context.Context, name string, o ResetOptions) error {
+func (e *Engine) LookUpResetUsers(ctx context.Context, name string, o PasswordResetOptions) error {
 	entry, _ := e.cache.EntryOf(name)
 	policy, _ := e.cache.Policy(entry.Policy)
-	for _, target := range e.resetTargets(name, entry, o) {
+	for _, target := range e.passwordResetTargets(name, entry, o) {
 		integration := target.Integration
 		if integration.DirectoryKind != oracle.IdentityDomain || target.PlanReset(o.SkipIfResetSince).Result != account.ResetAlreadyInvalidated {
 			continue
@@ -93,9 +93,9 @@ var errStillInvalidating = usererror.New(usererror.RotationOpen,
 // ResetUnheldPasswords invalidates the passwords that Vault does not hold: the password of an integration with only tokens, and the
 // passwords of its former users. For each user it sets a random password, proves it by one login, and discards it. No application needs
 // these passwords, so it is safe to call ResetUnheldPasswords again after a crash or a lost answer.
-func (e *Engine) ResetUnheldPasswords(ctx context.Context, name string, o ResetOptions) ([]account.UserResetReport, error) {
+func (e *Engine) ResetUnheldPasswords(ctx context.Context, name string, o PasswordResetOptions) ([]account.PasswordResetReport, error) {
 	// Only a success is sent on done. An error may come just after runDetached has stopped waiting, and must not be taken for a success.
-	done := make(chan []account.UserResetReport, 1)
+	done := make(chan []account.PasswordResetReport, 1)
 	_, err := e.runDetached(ctx, "integration", name, func(ctx context.Context) (Outcome, error) {
 		resets, err := e.resetUsers(ctx, name, o)
 		if err == nil {
@@ -113,7 +113,7 @@ func (e *Engine) ResetUnheldPasswords(ctx context.Context, name string, o ResetO
 }
 
 // resetUsers resets the users at the same time, so that a request waits only once for Oracle to apply the new passwords.
-func (e *Engine) resetUsers(ctx context.Context, name string, o ResetOptions) ([]account.UserResetReport, error) {
+func (e *Engine) resetUsers(ctx context.Context, name string, o PasswordResetOptions) ([]account.PasswordResetReport, error) {
 	before, err := e.store.Integration(ctx, name)
 	if err != nil {
 		return nil, err
@@ -146,24 +146,24 @@ func (e *Engine) resetUsers(ctx context.Context, name string, o ResetOptions) ([
 // resetToUnknownPassword resets one user's password. It holds the account's lock, so no write can verify a password for that user in the
 // meantime. A write that has already verified one cannot store an outdated password either. If it writes another entry, it has claimed the
 // account, which is then not reset. If it writes this entry, it fails with a conflict.
-func (e *Engine) resetToUnknownPassword(ctx context.Context, name, username string, o ResetOptions) (account.UserResetReport, error) {
+func (e *Engine) resetToUnknownPassword(ctx context.Context, name, username string, o PasswordResetOptions) (account.PasswordResetReport, error) {
 	cached, _ := e.cache.EntryOf(name)
 	unlock, err := e.verifier.LockAccountMutex(ctx, account.IDOf(username, cached.ServerURL))
 	if err != nil {
-		return account.UserResetReport{}, err
+		return account.PasswordResetReport{}, err
 	}
 	defer unlock()
 
 	entry, err := e.store.Integration(ctx, name) // reload: the entry may have changed while waiting for the lock
 	if err != nil {
-		return account.UserResetReport{}, err
+		return account.PasswordResetReport{}, err
 	}
 
 	// Plan again, because the user may have been replaced, forgotten by an operator or reset in the meantime.
-	targets := e.resetTargets(name, entry, o)
-	i := slices.IndexFunc(targets, func(t account.ResetTarget) bool { return t.Username == username && t.ReplacedOnServerURL == "" })
+	targets := e.passwordResetTargets(name, entry, o)
+	i := slices.IndexFunc(targets, func(t account.PasswordResetTarget) bool { return t.Username == username && t.ReplacedOnServerURL == "" })
 	if i < 0 || entry.ServerURL != cached.ServerURL {
-		return account.UserResetReport{}, store.ErrConcurrentChange
+		return account.PasswordResetReport{}, store.ErrConcurrentChange
 	}
 	if reset := targets[i].PlanReset(o.SkipIfResetSince); reset.Result != account.ResetWouldInvalidate {
 		return reset, nil
@@ -172,12 +172,12 @@ func (e *Engine) resetToUnknownPassword(ctx context.Context, name, username stri
 	// Record the request first, so that the audit record has it even if this process dies during the reset.
 	step := account.InvalidationAttempt{BeganAt: clock.Now().UTC(), Result: account.ResultRequested}
 	if err := e.store.SaveInvalidation(ctx, name, entry, username, step, account.NoFailure); err != nil {
-		return account.UserResetReport{}, err
+		return account.PasswordResetReport{}, err
 	}
 
-	reset, why, err := e.setAndVerifyPassword(ctx, name, targets[i])
+	reset, why, err := e.setAndVerifyRandomPassword(ctx, name, targets[i])
 	if err != nil {
-		return account.UserResetReport{}, err
+		return account.PasswordResetReport{}, err
 	}
 
 	saveCtx, cancel := jobs.SaveContext(ctx)
@@ -187,15 +187,15 @@ func (e *Engine) resetToUnknownPassword(ctx context.Context, name, username stri
 	return reset, e.store.SaveInvalidation(saveCtx, name, entry, username, step, why)
 }
 
-// setAndVerifyPassword sets a random password through the directory and logs in with it. It returns the failure for the audit record too.
-func (e *Engine) setAndVerifyPassword(ctx context.Context, name string, target account.ResetTarget) (account.UserResetReport, account.RotationFailure, error) {
+// setAndVerifyRandomPassword sets a random password through the directory and logs in with it. It returns the failure for the audit record too.
+func (e *Engine) setAndVerifyRandomPassword(ctx context.Context, name string, target account.PasswordResetTarget) (account.PasswordResetReport, account.RotationFailure, error) {
 	cred, err := e.store.LoadCredential(ctx, account.PasswordOwner{Kind: account.OwnerIntegration, Name: name})
 	if err != nil {
-		return account.UserResetReport{}, account.NoFailure, err
+		return account.PasswordResetReport{}, account.NoFailure, err
 	}
 	// The directory's permission is checked for the target's address, so the login must not go to another one.
 	if cred.ServerURL != target.Integration.ServerURL {
-		return account.UserResetReport{}, account.NoFailure, store.ErrConcurrentChange
+		return account.PasswordResetReport{}, account.NoFailure, store.ErrConcurrentChange
 	}
 
 	// Borrow the steps of a rotation, with a credential that has the target as its only user. It is never stored.
@@ -215,10 +215,10 @@ func (e *Engine) setAndVerifyPassword(ctx context.Context, name string, target a
 	}
 
 	// The reset stays unproved if no login can or may be sent.
-	switch blocked := account.ProofLoginDenialText(target.Ledger, user.Status); {
-	case target.LoginsEnded && outcome.Failure == account.AnswerLost:
+	switch blocked := account.InvalidationLoginDenialText(target.Ledger, user.Status); {
+	case target.PodEndedPasswordLogins && outcome.Failure == account.AnswerLost:
 		return target.UnverifiedReport("the directory did not confirm the request (" + outcome.Detail + ")"), outcome.Failure, nil
-	case target.LoginsEnded:
+	case target.PodEndedPasswordLogins:
 		return target.UntestableReport(), account.NoFailure, nil
 	case blocked != "":
 		return target.UnverifiedReport(blocked), account.LoginHeldBack, nil
@@ -236,7 +236,7 @@ func (e *Engine) setAndVerifyPassword(ctx context.Context, name string, target a
 	return reset, account.NotProved, nil
 }
 
-func failedReset(target account.ResetTarget, outcome Outcome) account.UserResetReport {
+func failedReset(target account.PasswordResetTarget, outcome Outcome) account.PasswordResetReport {
 	reset := target.FailedReport(outcome.Failure, outcome.Detail)
 	reset.Throttled = outcome.Throttled
 	return reset

@@ -92,8 +92,8 @@ func (v *Verifier) RecordCountReset(ctx context.Context, user account.ID, policy
 	})
 }
 
-// countResetSince reports whether an operator has confirmed a reset of the user's count to this process after the given time.
-func (v *Verifier) countResetSince(user account.ID, at time.Time) bool {
+// countResetConfirmedAfter reports whether an operator has confirmed a reset of the user's count to this process after the given time.
+func (v *Verifier) countResetConfirmedAfter(user account.ID, at time.Time) bool {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	return v.countResetTimes[user].After(at)

@@ -176,7 +176,7 @@ func (a Attempt) allow(ctx context.Context, ledger lockout.Ledger, by lockout.In
 		return lockout.Decision{Denial: lockout.DenyPasswordRefused, Until: refusedUntil}
 	case rules.skipPredictedRefusal && refusedRecently && refusalExpected:
 		return lockout.Decision{Denial: lockout.DenyAccountUnable}
-	case rules.skipJustReplaced && ledger.JustReplaced(a.Fingerprint, now):
+	case rules.skipReplacedByWrite && ledger.JustReplaced(a.Fingerprint, now):
 		return lockout.Decision{Denial: lockout.DenyInFlight, Until: now.Add(time.Second)}
 	case rules.skipReplacedByRotation && replaced:
 		return lockout.Decision{Denial: lockout.DenyPasswordReplaced, PasswordReplacedAt: replacedAt}
@@ -184,7 +184,7 @@ func (a Attempt) allow(ctx context.Context, ledger lockout.Ledger, by lockout.In
 
 	// Then ask the lockout guard, whose rules concern the account and not one password.
 	if a.EntryID != "" {
-		ledger = ledger.WithHoldScopedTo(a.EntryID)
+		ledger = ledger.WithHoldScopedToEntry(a.EntryID)
 	}
 	decision := lockout.Allow(ledger, a.Policy.Limits, by, now)
 
@@ -275,7 +275,7 @@ func (v *Verifier) storeOutcome(
 
 	// The login's result may show that the audit record lacks events. That takes a comparison with the ledger, so record the gap before the
 	// ledger changes.
-	v.store.RecordLoginAuditGap(ctx, user, a.Fingerprint, f.Login)
+	v.store.DetectAuditGapFromLogin(ctx, user, a.Fingerprint, f.Login)
 	stored, err := v.store.LoadLedger(saveCtx, user)
 	if err != nil {
 		return lockout.Ledger{}, fmt.Errorf("read the login ledger to store an outcome: %w", err)

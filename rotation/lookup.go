@@ -24,8 +24,8 @@ type LookupFunc func(ctx context.Context) (TimedStatus, bool)
 // TimedStatus is a user's status in a directory, with the time at which the directory answered. If the process is suspended, that time can
 // be long before the status is stored.
 type TimedStatus struct {
-	Status oracle.UserStatus
-	At     time.Time
+	Status              oracle.UserStatus
+	DirectoryAnsweredAt time.Time
 }
 
 // observeWithLockHeld queries the directory and stores the answer. The caller must hold the account's lock.
@@ -110,11 +110,11 @@ func (v *Verifier) lookUpAndReloadLedger(
 		DirectoryID:       a.DirectoryID,
 		IntegrationID:     a.IntegrationID,
 		CredentialVersion: a.CredentialVersion,
-		ObservedAt:        answer.At,
+		ObservedAt:        answer.DirectoryAnsweredAt,
 		LedgerRevision:    before.Revision, // if the ledger has changed during the query, the answer counts as outdated
 		Status:            answer.Status,
 	}
-	return ledger.WithObservation(observation, a.Policy.Limits, answer.At), true, nil
+	return ledger.WithObservation(observation, a.Policy.Limits, answer.DirectoryAnsweredAt), true, nil
 }
 
 // withoutStaleObservation returns a copy of the ledger for this attempt. It invalidates the last directory answer in the ledger if the password

@@ -53,7 +53,7 @@ func (p *lookupPacer) remainingPause(now time.Time) time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for p.rateDivisor > 1 && now.Sub(p.rateEffectiveAt) >= recoveryTime {
-		p.set(p.rateDivisor/2, p.rateEffectiveAt.Add(recoveryTime))
+		p.setRateDivisor(p.rateDivisor/2, p.rateEffectiveAt.Add(recoveryTime))
 	}
 	return p.rateEffectiveAt.Sub(now)
 }
@@ -65,11 +65,11 @@ func (p *lookupPacer) slowDown(sent time.Time, retryAfter time.Duration) {
 	defer p.mu.Unlock()
 	if !sent.Before(p.rateEffectiveAt) {
 		slowdown := min(2*p.rateDivisor, maxSlowdown)
-		p.set(slowdown, clock.Monotonic().Add(max(retryAfter, time.Duration(slowdown)*throttleWait)))
+		p.setRateDivisor(slowdown, clock.Monotonic().Add(max(retryAfter, time.Duration(slowdown)*throttleWait)))
 	}
 }
 
-func (p *lookupPacer) set(slowdown int, from time.Time) {
+func (p *lookupPacer) setRateDivisor(slowdown int, from time.Time) {
 	p.rateDivisor = slowdown
 	p.rateEffectiveAt = from
 	p.limiter.SetLimit(lookupsPerSecond / rate.Limit(slowdown))

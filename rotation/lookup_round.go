@@ -31,7 +31,7 @@ const (
 
 // lookupRound is one pass over the accounts of an identity domain.
 type lookupRound struct {
-	*domainWatch
+	*domainLookupLoop
 	// engineStartIfFirstRound is set only for the round after the engine's start, when the stored data may come from a restored snapshot. That
 	// round skips an account that a check has looked up since the start. Other rounds skip no account for that reason, because a lock just
 	// after the check would then go unnoticed for a further period.
@@ -39,9 +39,9 @@ type lookupRound struct {
 	beganAt, endedAt        time.Time
 	oneByOne                atomic.Bool // the domain answers for one name, but a search for several does not work
 
-	directoryLoginDone     map[string]chan struct{} // by directory, for those that have used their one login; closed when it has ended
-	unansweredIntegrations map[string]bool          // the integrations for which the domain did not answer
-	resultsByDirectory     map[string]pollResult    // by directory: its first answer in this round, or else its last failure
+	directoryLoginDone     map[string]chan struct{}         // by directory, for those that have used their one login; closed when it has ended
+	unansweredIntegrations map[string]bool                  // the integrations for which the domain did not answer
+	resultsByDirectory     map[string]directoryLookupResult // by directory: its first answer in this round, or else its last failure
 }
 
 // A batch holds the accounts of one search. They have the same directory.
@@ -56,14 +56,14 @@ func (b batch) usernames() []string {
 }
 
 // runRound looks up the accounts of the named integrations, and returns the finished round.
-func (w *domainWatch) runRound(ctx context.Context, names []string, started time.Time) *lookupRound {
+func (w *domainLookupLoop) runRound(ctx context.Context, names []string, started time.Time) *lookupRound {
 	r := &lookupRound{
-		domainWatch:             w,
+		domainLookupLoop:        w,
 		engineStartIfFirstRound: started,
 		beganAt:                 clock.Monotonic(),
 		directoryLoginDone:      map[string]chan struct{}{},
 		unansweredIntegrations:  map[string]bool{},
-		resultsByDirectory:      map[string]pollResult{},
+		resultsByDirectory:      map[string]directoryLookupResult{},
 	}
 
 	var group errgroup.Group
@@ -118,7 +118,7 @@ func (r *lookupRound) accountsToLookUp(name string, since time.Time) []account.S
 	settings := r.engine.cache.Config()
 	s, found := r.engine.cache.Snapshot(name)
 	// A lookup_period of 0 turns off the periodic rounds, but not the round after the engine's start.
-	turnedOff := settings.DisableSweep || (settings.LookupEvery() == 0 && r.engineStartIfFirstRound.IsZero())
+	turnedOff := settings.DisableSweep || (settings.EffectiveLookupPeriod() == 0 && r.engineStartIfFirstRound.IsZero())
 	if !found || turnedOff {
 		return nil
 	}
@@ -193,7 +193,7 @@ func (r *lookupRound) searchAndScheduleChecks(ctx context.Context, b batch) orac
 		if status.Found == oracle.NotKnown {
 			continue
 		}
-		r.engine.store.RecordLookupAuditGap(ctx, i, status)
+		r.engine.store.DetectAuditGapFromLookup(ctx, i, status)
 
 		// Read the account again, because a check or write may have ended during the search. If a check becomes due, charge the rate
 		// limiter for its requests to the domain, which cover both accounts of a pair.

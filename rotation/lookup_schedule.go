@@ -25,8 +25,8 @@ const (
 	oneByOnePause = 5 * time.Minute
 )
 
-// domainWatch runs the rounds of one identity domain, so that a failing domain delays no other.
-type domainWatch struct {
+// domainLookupLoop runs the rounds of one identity domain, so that a failing domain delays no other.
+type domainLookupLoop struct {
 	engine      *Engine
 	url         string
 	pace        *lookupPacer
@@ -38,8 +38,8 @@ type domainWatch struct {
 	failedLoginCheckAt    map[string]time.Time                // by integration, when failed logins alone last made a check due
 }
 
-func (e *Engine) newDomainWatch(url string, stop context.CancelFunc) *domainWatch {
-	return &domainWatch{
+func (e *Engine) newDomainLookupLoop(url string, stop context.CancelFunc) *domainLookupLoop {
+	return &domainLookupLoop{
 		engine:                e,
 		url:                   url,
 		pace:                  newLookupPacer(),
@@ -50,12 +50,12 @@ func (e *Engine) newDomainWatch(url string, stop context.CancelFunc) *domainWatc
 	}
 }
 
-// watchDomains runs a domainWatch for each identity domain that has a directory, until ctx ends.
+// watchDomains runs a domainLookupLoop for each identity domain that has a directory, until ctx ends.
 func (e *Engine) watchDomains(ctx context.Context) {
 	var running sync.WaitGroup
 	defer running.Wait()
 
-	watches := map[string]*domainWatch{}
+	watches := map[string]*domainLookupLoop{}
 	for atStart := true; ; atStart = false {
 		domains := e.domains()
 
@@ -76,7 +76,7 @@ func (e *Engine) watchDomains(ctx context.Context) {
 			}
 
 			watchCtx, stop := context.WithCancel(ctx)
-			w := e.newDomainWatch(url, stop)
+			w := e.newDomainLookupLoop(url, stop)
 			watches[url] = w
 
 			var lookUpAtOnce []string
@@ -108,7 +108,7 @@ func (e *Engine) domains() map[string]bool {
 }
 
 // integrations returns the names of the domain's integrations. They are sorted, so each has the same place in every round.
-func (w *domainWatch) integrations() []string {
+func (w *domainLookupLoop) integrations() []string {
 	cache := w.engine.cache
 	served := map[string]bool{}
 	for _, name := range cache.DirectoryNames() {
@@ -120,7 +120,7 @@ func (w *domainWatch) integrations() []string {
 
 // run looks up the integrations in first, and then all of the domain's integrations in each period. It runs one round at a time, and
 // returns when ctx ends.
-func (w *domainWatch) run(ctx context.Context, first []string) {
+func (w *domainLookupLoop) run(ctx context.Context, first []string) {
 	started := clock.Now()
 	last := w.runRound(ctx, first, started)
 	silentSince := last.saveHealth(ctx, nil)
@@ -131,7 +131,7 @@ func (w *domainWatch) run(ctx context.Context, first []string) {
 	retry := time.After(retryDelay)
 	for ctx.Err() == nil {
 		select {
-		case <-w.dueAfter(last):
+		case <-w.nextRoundTimer(last):
 			last = w.runRound(ctx, w.integrations(), time.Time{})
 			silentSince = last.saveHealth(ctx, silentSince)
 		case <-retry:
@@ -146,9 +146,9 @@ func (w *domainWatch) run(ctx context.Context, first []string) {
 	}
 }
 
-// dueAfter returns a channel that receives when the round after last is due, or nil if lookup_period is 0.
-func (w *domainWatch) dueAfter(last *lookupRound) <-chan time.Time {
-	period := w.engine.cache.Config().LookupEvery()
+// nextRoundTimer returns a channel that receives when the round after last is due, or nil if lookup_period is 0.
+func (w *domainLookupLoop) nextRoundTimer(last *lookupRound) <-chan time.Time {
+	period := w.engine.cache.Config().EffectiveLookupPeriod()
 	if period == 0 {
 		return nil
 	}

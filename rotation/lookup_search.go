@@ -16,8 +16,8 @@ import (
 // maxThrottled is how often a round sends a search that the domain answers with 429.
 const maxThrottled = 3
 
-// A pollResult is the result of a round's request to a directory.
-type pollResult struct {
+// A directoryLookupResult is the result of a round's request to a directory.
+type directoryLookupResult struct {
 	directory account.Directory
 	lookup    oracle.LookupResult
 }
@@ -85,7 +85,7 @@ func (r *lookupRound) noteResult(i account.Integration, sent time.Time, look ora
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if look.Answer.Outcome != "" && !r.resultsByDirectory[i.Directory].lookup.Answered() {
-		r.resultsByDirectory[i.Directory] = pollResult{directory.Entry.ToAccount(i.Directory), look}
+		r.resultsByDirectory[i.Directory] = directoryLookupResult{directory.Entry.ToAccount(i.Directory), look}
 	}
 }
 

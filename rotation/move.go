@@ -27,7 +27,7 @@ var errNotOnPod = usererror.New(usererror.Conflict, "somebody changed its addres
 // operator's login budget.
 func (w *Writer) Move(ctx context.Context, move store.MoveApproval, ref store.Reference, actor string) error {
 	// Run one move of the entry at a time. A move transfers failed logins between two ledgers, and a concurrent one could miss them.
-	unlock, err := w.moving.Lock(ctx, ref)
+	unlock, err := w.podMoveLocks.Lock(ctx, ref)
 	if err != nil {
 		return err
 	}
@@ -53,7 +53,7 @@ func (w *Writer) moveWithLedgers(ctx context.Context, move store.MoveApproval, r
 		return err
 	}
 
-	users := w.movingUsers(move, ref)
+	users := w.usersNewAtTargetURL(move, ref)
 	// Copy the failed logins to the new URL's ledger, because Oracle counts them per user, whichever URL was used.
 	for _, user := range users {
 		if err := w.copyCharges(ctx, account.IDOf(user, move.From), account.IDOf(user, move.To)); err != nil {
@@ -142,7 +142,7 @@ func (w *Writer) writeMoved(ctx context.Context, move store.MoveApproval, ref st
 }
 
 func (w *Writer) writeMovedDirectory(ctx context.Context, move store.MoveApproval, options patch.Options) error {
-	old, err := w.storedDirectory(ctx, options.Name)
+	old, err := w.storedDirectoryOrZero(ctx, options.Name)
 	if err != nil {
 		return err
 	}
@@ -161,7 +161,7 @@ func (w *Writer) writeMovedDirectory(ctx context.Context, move store.MoveApprova
 }
 
 func (w *Writer) writeMovedIntegration(ctx context.Context, move store.MoveApproval, options patch.Options) error {
-	old, err := w.storedIntegration(ctx, options.Name)
+	old, err := w.storedIntegrationOrZero(ctx, options.Name)
 	if err != nil {
 		return err
 	}
@@ -188,11 +188,11 @@ func (w *Writer) writeMovedIntegration(ctx context.Context, move store.MoveAppro
 	// again with them.
 	ref := store.IntegrationRef(options.Name)
 	policy, _ := w.cache.Policy(result.Entry.Policy)
-	if result.Plan.CurrentPasswordLogin == LoginRequired {
+	if result.LoginPlan.CurrentPasswordLogin == LoginRequired {
 		err = w.checkMoveLoginAllowed(move, ref, result.Entry.Username, policy)
 	}
-	if err == nil && result.Plan.StandbyPasswordLogin == LoginRequired {
-		err = standbyError(w.checkMoveLoginAllowed(move, ref, result.Entry.Standby.Username, policy))
+	if err == nil && result.LoginPlan.StandbyPasswordLogin == LoginRequired {
+		err = withStandbyAccountPrefix(w.checkMoveLoginAllowed(move, ref, result.Entry.Standby.Username, policy))
 	}
 	return err
 }
@@ -248,8 +248,8 @@ func (w *Writer) movedDirectory(move store.MoveApproval, name string, old store.
 	return change, nil
 }
 
-// movingUsers returns the user names of the entry being moved. It omits users that some entry already uses at the new URL.
-func (w *Writer) movingUsers(move store.MoveApproval, ref store.Reference) (users []string) {
+// usersNewAtTargetURL returns the user names of the entry being moved. It omits users that some entry already uses at the new URL.
+func (w *Writer) usersNewAtTargetURL(move store.MoveApproval, ref store.Reference) (users []string) {
 	entry := w.entryOf(ref)
 	for _, login := range entry.Logins() {
 		users = append(users, login.Username)

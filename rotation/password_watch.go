@@ -19,9 +19,9 @@ type FailedLoginReport struct {
 	lockout.ReaderReport
 	CredentialVersion int           // the credential version, or 0 if there is no report
 	LastFailureAge    time.Duration // how long ago the client's latest login failed
-	// Unanswered means that Oracle has answered none of the client's logins. The cause is far more often a stalled pod than an invalid
+	// NoLoginAnswered means that Oracle has answered none of the client's logins. The cause is far more often a stalled pod than an invalid
 	// password, so such a report is not recorded and starts no check. It only asks whether a check has succeeded since the logins failed.
-	Unanswered bool
+	NoLoginAnswered bool
 }
 
 // A PasswordUsability tells a client whether it may send a password.
@@ -29,15 +29,15 @@ type PasswordUsability struct {
 	State account.PasswordState
 	// FailedLogins is the number of the engine's and operators' logins that Oracle may count towards a lock, including one that is running.
 	FailedLogins int
-	// ReportedFailedLogins is the number of failed logins that clients have reported, and that Oracle may count towards a lock.
-	ReportedFailedLogins int
+	// ApplicationFailedLogins is the number of failed logins that clients have reported, and that Oracle may count towards a lock.
+	ApplicationFailedLogins int
 }
 
 // PollPasswordStatus returns an integration and the state of its password. If the client sends a report, PollPasswordStatus first checks the
 // password. Other clients then learn the result without risking failed logins of their own.
 func (e *Engine) PollPasswordStatus(ctx context.Context, name string, report FailedLoginReport) (store.IntegrationEntry, PasswordUsability, error) {
 	failedAt := clock.Now().Add(-report.LastFailureAge)
-	if report.CredentialVersion > 0 && !report.Unanswered {
+	if report.CredentialVersion > 0 && !report.NoLoginAnswered {
 		e.recordReportAndCheck(ctx, name, report, failedAt)
 	}
 
@@ -69,7 +69,7 @@ func (e *Engine) PollPasswordStatus(ctx context.Context, name string, report Fai
 	}
 
 	reported := account.ReaderFailureCount(snapshot.Ledger, snapshot.Integration.Subject())
-	return entry, PasswordUsability{State: state, FailedLogins: len(snapshot.Ledger.Charges), ReportedFailedLogins: reported}, nil
+	return entry, PasswordUsability{State: state, FailedLogins: len(snapshot.Ledger.Charges), ApplicationFailedLogins: reported}, nil
 }
 
 // recordReportAndCheck records a client's report and checks the password, within the engine's login budget. It does neither if Oracle has
@@ -124,13 +124,13 @@ func (e *Engine) recordReport(ctx context.Context, s account.Snapshot, report Fa
 	if mayBeReplaced || report.CredentialVersion != s.Integration.CredentialVersion {
 		// Do not charge the client's refused test to the engine's budget. An unfinished rotation needs that budget to find the valid
 		// password, and a test of another credential version says nothing about the stored password.
-		report.PasswordTestRefused = false
+		report.ReaderTestLoginRefused = false
 	}
 
 	// A client repeats its report until the password works, also after Oracle has stopped counting those logins.
 	user := s.Integration.Account()
 	add := func(l lockout.Ledger) (lockout.Ledger, bool) {
-		if !report.LoginAcceptedAgain && (l.UnlockClearedReaderFailure(failedAt) || e.verifier.countResetSince(user, failedAt)) {
+		if !report.LoginAcceptedAgain && (l.UnlockClearedReaderFailure(failedAt) || e.verifier.countResetConfirmedAfter(user, failedAt)) {
 			return l, false
 		}
 		return l.WithReaderReport(report.ReaderReport, s.Integration.Subject(), rand.Text(), clock.Now())

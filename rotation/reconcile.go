@@ -11,8 +11,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// Reconciled is the result of Reconcile.
-type Reconciled struct {
+// ReconcileResult is the result of Reconcile.
+type ReconcileResult struct {
 	Outcome
 	// ChosenPasswordMissing means that the engine does not have the password that the operator chose. If false, Decision and Findings describe
 	// the login.
@@ -26,13 +26,13 @@ type Reconciled struct {
 }
 
 // Reconcile logs in with the password that an operator says is valid. On success, it stores that password and ends the rotation.
-func (r *Rotator) Reconcile(ctx context.Context, owner account.PasswordOwner, o account.ReconcileOptions) (Reconciled, error) {
-	var result Reconciled
-	outcome, err := r.withCredential(ctx, owner, o.Side, func(cred account.Credential) (_ Outcome, err error) {
+func (r *Rotator) Reconcile(ctx context.Context, owner account.PasswordOwner, o account.ReconcileOptions) (ReconcileResult, error) {
+	var result ReconcileResult
+	outcome, err := r.runWithLockedCredential(ctx, owner, o.Side, func(cred account.Credential) (_ Outcome, err error) {
 		result, err = r.reconcile(ctx, cred, o)
 		return Outcome{}, err
 	})
-	if outcome.Denial != lockout.Allowed { // withCredential denies only if the wait for the account's lock timed out
+	if outcome.Denial != lockout.Allowed { // runWithLockedCredential denies only if the wait for the account's lock timed out
 		result.Decision = lockout.Decision{Denial: outcome.Denial, Until: outcome.RetryAt}
 	}
 	return result, err
@@ -40,16 +40,16 @@ func (r *Rotator) Reconcile(ctx context.Context, owner account.PasswordOwner, o 
 
 // reconcile tests the password that the operator has chosen or entered, and stores it if Oracle accepts it.
 // The caller must hold the account's lock.
-func (r *Rotator) reconcile(ctx context.Context, cred account.Credential, o account.ReconcileOptions) (Reconciled, error) {
+func (r *Rotator) reconcile(ctx context.Context, cred account.Credential, o account.ReconcileOptions) (ReconcileResult, error) {
 	// While a change request may still arrive, no login can show which password will be valid.
 	phase := cred.Progress.PhaseOrIdle()
 	if at := cred.Progress.SettlesAt(); phase == account.PhaseSent && clock.Now().Before(at) {
-		return Reconciled{Decision: lockout.Decision{Denial: lockout.DenyRotationUnderWay, Until: at}}, nil
+		return ReconcileResult{Decision: lockout.Decision{Denial: lockout.DenyRotationUnderWay, Until: at}}, nil
 	}
 
 	password := cred.PasswordFor(o)
 	if password.IsZero() {
-		return Reconciled{ChosenPasswordMissing: true}, nil
+		return ReconcileResult{ChosenPasswordMissing: true}, nil
 	}
 
 	passwords := *cred.Side(o.Side)
@@ -66,7 +66,7 @@ func (r *Rotator) reconcile(ctx context.Context, cred account.Credential, o acco
 	}
 
 	verified, err := r.verify(ctx, cred, test)
-	result := Reconciled{
+	result := ReconcileResult{
 		CanUseWriteInstead: o.Action == account.Adopt && !isStored && phase == account.PhaseIdle,
 		Decision:           verified.Decision,
 		Findings:           verified.Findings,
@@ -84,7 +84,7 @@ func reconcileKind(cred account.Credential, o account.ReconcileOptions, password
 	passwords := cred.Side(o.Side)
 	entered := o.Action == account.Adopt
 	stored := cred.Progress.PhaseOrIdle() == account.PhaseIdle && password.Equal(passwords.Stored)
-	releases := stored && len(passwords.OtherCandidates()) == 0 // choosing or entering the stored password counts as releasing a hold
+	releases := stored && len(passwords.CandidatesExceptStored()) == 0 // choosing or entering the stored password counts as releasing a hold
 	switch {
 	case entered && releases:
 		return holdRelease
@@ -108,7 +108,7 @@ func (r *Rotator) saveReconciled(
 		Kind:            account.EventReconcile,
 		Actor:           o.Actor,
 		At:              clock.Now(),
-		Side:            o.Side,
+		TestedSide:      o.Side,
 		Verification:    result,
 		PasswordRotated: passwordChanges,
 	}

@@ -19,8 +19,8 @@ import (
 // the pod has ended, so that a release may spend another user's last attempt (see account.Snapshot.OutageEnded). Nothing is stored, so
 // after a restart an operator has to reset Oracle's count for one more user to produce a new recovery. It is safe for concurrent use.
 type outageEndDetector struct {
-	cache            *store.Cache
-	lastAttemptLocks keylock.Locks[string] // by pod; held during a release that may spend a last attempt
+	cache          *store.Cache
+	releaseMuByPod keylock.Locks[string] // by pod; held during a release that may spend a last attempt
 
 	mu    sync.Mutex
 	byPod map[string]map[account.ID]account.RefusalRecovery
@@ -83,7 +83,7 @@ func (r *outageEndDetector) outageEnded(s account.Snapshot) bool {
 func (r *outageEndDetector) releaseAtLastAttempt(
 	ctx context.Context, user account.ID, release func(lockout.Initiator) (account.Verification, error),
 ) (account.Verification, error) {
-	unlock, err := r.lastAttemptLocks.Lock(ctx, user.Pod())
+	unlock, err := r.releaseMuByPod.Lock(ctx, user.Pod())
 	if err != nil {
 		return outOfTime(), nil
 	}

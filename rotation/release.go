@@ -24,12 +24,12 @@ type ReleaseOptions struct {
 	CountReset bool // the operator states that Oracle has reset its failure counts
 }
 
-// A PodRelease is the result of ReleasePod. Its lists of owners begin with the directories.
-type PodRelease struct {
+// A PodReleaseResult is the result of ReleasePod. Its lists of owners begin with the directories.
+type PodReleaseResult struct {
 	Released []string // the integrations that are no longer on hold
 	Held     []string // the integrations that are still on hold
 
-	Untested            []account.PasswordOwner // the entries whose release did not end in time
+	TimedOut            []account.PasswordOwner // the entries whose release did not end in time
 	TestedButHeld       []account.PasswordOwner // the entries that were tested, and are still on hold
 	ReleasedButCritical []account.PasswordOwner // the entries that are no longer on hold, but have a critical problem
 	Denials             []ReleaseDenial         // the entries for which the guard allowed no login
@@ -46,21 +46,21 @@ type ReleaseDenial struct {
 }
 
 // ReleasePod tries to lift the holds on a pod's accounts, with one login each from the operator's login budget. It waits up to rotateWait.
-func (e *Engine) ReleasePod(ctx context.Context, serverURL string, o ReleaseOptions) (PodRelease, error) {
+func (e *Engine) ReleasePod(ctx context.Context, serverURL string, o ReleaseOptions) (PodReleaseResult, error) {
 	if err := e.cache.Load(ctx); err != nil {
-		return PodRelease{}, err
+		return PodReleaseResult{}, err
 	}
 
 	names := e.cache.NamesWith(func(entry store.IntegrationEntry) bool { return entry.ServerURL == serverURL })
 	if len(names) == 0 {
-		return PodRelease{}, usererror.New(usererror.MissingReference,
+		return PodReleaseResult{}, usererror.New(usererror.MissingReference,
 			"no integration has this server_url: to see the pods, run `vault list -detailed MOUNT/status`")
 	}
 
 	held := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return len(e.heldAccounts(name)) == 0 })
 	ended := slices.DeleteFunc(names, func(name string) bool {
 		s, _ := e.cache.Snapshot(name)
-		return !s.PasswordLoginsEnded() || s.NeedsRelease(clock.Now())
+		return !s.PasswordLoginsEnded() || s.CanBeReleased(clock.Now())
 	})
 
 	atLastAttempt := map[account.ID]bool{}
@@ -96,7 +96,7 @@ func (e *Engine) ReleasePod(ctx context.Context, serverURL string, o ReleaseOpti
 		}
 		return Outcome{}, e.releaseIntegrations(ctx, ended, heldCurrent, o, &decisions)
 	})
-	return e.podRelease(serverURL, held, ended, &decisions), err
+	return e.podReleaseResult(serverURL, held, ended, &decisions), err
 }
 
 // releaseDecisions collects the guard's decisions on the logins of a release. It is safe for concurrent use.
@@ -125,9 +125,9 @@ func (d *releaseDecisions) recordDecision(owner account.PasswordOwner, decision 
 	return nil
 }
 
-// podRelease builds the result of ReleasePod from the cache as it is now, because the release may have failed or may still be running. The
+// podReleaseResult builds the result of ReleasePod from the cache as it is now, because the release may have failed or may still be running. The
 // result covers the integrations in held, which were on hold at the start, and those in others that have been put on hold since.
-func (e *Engine) podRelease(serverURL string, held, others []string, decisions *releaseDecisions) PodRelease {
+func (e *Engine) podReleaseResult(serverURL string, held, others []string, decisions *releaseDecisions) PodReleaseResult {
 	decisions.mu.Lock()
 	defer decisions.mu.Unlock()
 
@@ -139,12 +139,12 @@ func (e *Engine) podRelease(serverURL string, held, others []string, decisions *
 		}
 	}
 
-	result := PodRelease{Released: []string{}, Held: []string{}}
+	result := PodReleaseResult{Released: []string{}, Held: []string{}}
 	noteHeld := func(kind account.OwnerKind, name string) {
 		owner := account.PasswordOwner{Kind: kind, Name: name}
 		switch decision, ended := decisions.byOwner[owner]; {
 		case !ended:
-			result.Untested = append(result.Untested, owner)
+			result.TimedOut = append(result.TimedOut, owner)
 		case decision.Denial != lockout.Allowed:
 			result.Denials = append(result.Denials, ReleaseDenial{Owner: owner, Decision: decision})
 		default:
@@ -171,7 +171,7 @@ func (e *Engine) podRelease(serverURL string, held, others []string, decisions *
 
 	var denied []string
 	for _, d := range result.Denials {
-		if d.Decision.IncludesReaderFailures && d.Owner.Kind == account.OwnerIntegration {
+		if d.Decision.DeniedForReaderFailures && d.Owner.Kind == account.OwnerIntegration {
 			denied = append(denied, d.Owner.Name)
 		}
 	}
@@ -198,7 +198,7 @@ func (e *Engine) AllowRelease(s account.Snapshot, countReset bool) lockout.Decis
 func (e *Engine) heldAccounts(name string) (held []account.Snapshot) {
 	s, _ := e.cache.Snapshot(name)
 	for _, one := range []*account.Snapshot{&s, s.Standby} {
-		if now := clock.Now(); one != nil && !now.Before(s.Integration.PausedUntil) && one.NeedsRelease(now) {
+		if now := clock.Now(); one != nil && !now.Before(s.Integration.PausedUntil) && one.CanBeReleased(now) {
 			held = append(held, *one)
 		}
 	}
@@ -210,7 +210,7 @@ func (e *Engine) heldDirectories(serverURL string) []string {
 	return slices.DeleteFunc(e.cache.DirectoryNames(), func(name string) bool {
 		cached, _ := e.cache.Directory(name)
 		onThisPod := cached.Entry.Kind == oracle.FusionDirectory && cached.Entry.URL == serverURL
-		return !onThisPod || !e.cache.DirectorySnapshot(name, cached).NeedsRelease(clock.Now())
+		return !onThisPod || !e.cache.DirectorySnapshot(name, cached).CanBeReleased(clock.Now())
 	})
 }
 

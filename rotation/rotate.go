@@ -38,7 +38,7 @@ type RotateOptions struct {
 // Rotate changes the password of an integration or directory, or continues an unfinished rotation. Work that remains when ctx ends
 // is resumed later. An error means that storage failed or that the rotation did not start.
 func (r *Rotator) Rotate(ctx context.Context, owner account.PasswordOwner, o RotateOptions) (Outcome, error) {
-	return r.withCredential(ctx, owner, account.SideStandby, func(cred account.Credential) (Outcome, error) {
+	return r.runWithLockedCredential(ctx, owner, account.SideStandby, func(cred account.Credential) (Outcome, error) {
 		if o.Precondition != nil {
 			if err := o.Precondition(cred); err != nil {
 				return Outcome{}, err
@@ -48,15 +48,15 @@ func (r *Rotator) Rotate(ctx context.Context, owner account.PasswordOwner, o Rot
 		if cred.Progress.PhaseOrIdle() != account.PhaseIdle {
 			return r.resume(ctx, cred, o)
 		}
-		if outcome, err := r.mayBegin(ctx, cred, o.By); err != nil || outcome.Failure != account.NoFailure {
+		if outcome, err := r.checkMayBegin(ctx, cred, o.By); err != nil || outcome.Failure != account.NoFailure {
 			return outcome, err
 		}
 		return r.prepareAndSendPassword(ctx, cred, o, 0)
 	})
 }
 
-// mayBegin returns an outcome with a failure if no rotation may begin now. The caller must hold the account's lock.
-func (r *Rotator) mayBegin(ctx context.Context, cred account.Credential, by lockout.Initiator) (Outcome, error) {
+// checkMayBegin returns an outcome with a failure if no rotation may begin now. The caller must hold the account's lock.
+func (r *Rotator) checkMayBegin(ctx context.Context, cred account.Credential, by lockout.Initiator) (Outcome, error) {
 	ledger, err := r.loadLedger(ctx, cred)
 	if err != nil {
 		return Outcome{}, err
@@ -135,7 +135,7 @@ func (r *Rotator) checkAndSendPassword(ctx context.Context, cred account.Credent
 
 	// A directory can replace a password without knowing it, so the lookup has not tested the stored one.
 	if cred.RotationMethod == account.MethodDirectory {
-		outcome, result, err := r.checkBeforeSend(ctx, cred, user.Status)
+		outcome, result, err := r.checkMayReplacePassword(ctx, cred, user.Status)
 		if err != nil {
 			return Outcome{}, err
 		}
@@ -158,12 +158,12 @@ func (r *Rotator) checkAndSendPassword(ctx context.Context, cred account.Credent
 	return r.sendOnce(ctx, cred, user.Status)
 }
 
-// checkBeforeSend returns a failure if a directory must not replace the password now. The engine may replace only the stored password,
+// checkMayReplacePassword returns a failure if a directory must not replace the password now. The engine may replace only the stored password,
 // whereas an operator may replace any. But until a login verifies a single account's first rotation, applications keep reading the replaced
 // password. So for an operator, that rotation requires that the pod answers a ping.
-func (r *Rotator) checkBeforeSend(ctx context.Context, cred account.Credential, status oracle.UserStatus) (Outcome, *account.Verification, error) {
+func (r *Rotator) checkMayReplacePassword(ctx context.Context, cred account.Credential, status oracle.UserStatus) (Outcome, *account.Verification, error) {
 	if cred.Progress.By != lockout.ByOperator {
-		return r.checkPasswordUnchanged(ctx, cred, status)
+		return r.checkNotChangedElsewhere(ctx, cred, status)
 	}
 	if !cred.VerificationUrgent() || cred.Integration.Disabled {
 		return Outcome{}, nil, nil
@@ -183,10 +183,10 @@ func (r *Rotator) checkBeforeSend(ctx context.Context, cred account.Credential, 
 	return Outcome{}, nil, nil
 }
 
-// checkPasswordUnchanged returns a failure unless the password in Oracle is still the stored one. A restored copy of this Vault would
+// checkNotChangedElsewhere returns a failure unless the password in Oracle is still the stored one. A restored copy of this Vault would
 // otherwise replace a password that the original has set since. If the user's status in the directory does not prove that the password is
-// unchanged, checkPasswordUnchanged logs in once. It returns that login's verification if the login failed.
-func (r *Rotator) checkPasswordUnchanged(ctx context.Context, cred account.Credential, status oracle.UserStatus) (Outcome, *account.Verification, error) {
+// unchanged, checkNotChangedElsewhere logs in once. It returns that login's verification if the login failed.
+func (r *Rotator) checkNotChangedElsewhere(ctx context.Context, cred account.Credential, status oracle.UserStatus) (Outcome, *account.Verification, error) {
 	passwords := *cred.AccountToRotate()
 	fingerprint, err := r.store.Fingerprint(ctx, cred.Account(passwords), passwords.Stored)
 	if err != nil {
@@ -213,11 +213,11 @@ func (r *Rotator) checkPasswordUnchanged(ctx context.Context, cred account.Crede
 	case err != nil || result.Accepted():
 		return Outcome{}, nil, err
 	case result.Refused():
-		return Outcome{Failure: account.PasswordNotOwn, Detail: account.CauseText(result.Findings)}, &result, nil
+		return Outcome{Failure: account.PasswordNotOwn, Detail: account.SurveyFailureText(result.Findings)}, &result, nil
 	case result.Decision.Denial != lockout.Allowed:
 		return loginDeniedOutcome(result.Decision), nil, nil
 	}
-	return Outcome{Failure: account.PodUnanswered, Detail: account.CauseText(result.Findings)}, &result, nil
+	return Outcome{Failure: account.PodUnanswered, Detail: account.SurveyFailureText(result.Findings)}, &result, nil
 }
 
 // loginDeniedOutcome returns the outcome of a rotation that needs a login which the lockout guard has denied.
@@ -242,10 +242,10 @@ func (r *Rotator) recordLockState(ctx context.Context, cred account.Credential, 
 			DirectoryID:       cred.LookupDirectoryID(),
 			IntegrationID:     cred.OwnerID,
 			CredentialVersion: cred.Integration.CredentialVersion,
-			ObservedAt:        user.At,
+			ObservedAt:        user.DirectoryAnsweredAt,
 			LedgerRevision:    before.Revision,
 			Status:            user.Status,
-		}, cred.Policy.Limits, user.At)
+		}, cred.Policy.Limits, user.DirectoryAnsweredAt)
 	})
 }
 
@@ -265,7 +265,7 @@ func (r *Rotator) sendOnce(ctx context.Context, cred account.Credential, status 
 	}
 
 	setting, err := r.setNewPassword(ctx, sent)
-	if isDirectoryScopeError(err) {
+	if isUserNotPermittedError(err) {
 		return r.handlePasswordNotSet(ctx, sent, Outcome{Failure: account.DirectoryForbids, Detail: usererror.Cause(err)})
 	}
 	if err != nil {
@@ -347,7 +347,7 @@ func (r *Rotator) rotationStep(cred account.Credential, result *account.Verifica
 	return store.RotationStep{
 		Kind:         account.EventRotation,
 		Actor:        actor,
-		Side:         account.SideStandby,
+		TestedSide:   account.SideStandby,
 		Verification: result,
 		Failed:       failed,
 	}
@@ -371,13 +371,13 @@ func (r *Rotator) completedCredentialAndStep(cred account.Credential, password s
 		justRequested := cred.Progress.By == lockout.ByOperator && cred.Progress.PhaseOrIdle() != account.PhaseUnverified
 		overruled := justRequested && len(s.StandbyLacks()) > 0
 		if !overruled && len(s.LostBySwap(step.Verification.Findings.Modules)) > 0 {
-			step.Side = account.SideStandby
+			step.TestedSide = account.SideStandby
 			step.PasswordRotated = false
 			return cred.AfterRotationWithoutSwap(password, step.Verification.Began, step.At), step
 		}
 	}
 
-	step.Side = account.SideCurrent
+	step.TestedSide = account.SideCurrent
 	step.PasswordRotated = true
 	return cred.AfterRotation(password, step.Verification.Began, step.At), step
 }

@@ -24,18 +24,18 @@ func (e *Engine) PlanRotation(ctx context.Context, owner account.PasswordOwner) 
 	}
 	defer unlock()
 
-	if outcome, err := r.mayBegin(ctx, cred, lockout.ByOperator); err != nil || outcome.Failure != account.NoFailure {
+	if outcome, err := r.checkMayBegin(ctx, cred, lockout.ByOperator); err != nil || outcome.Failure != account.NoFailure {
 		return outcome, err
 	}
 	if _, err := r.source.Generate(ctx, cred, cred.AccountToRotate().Username, false); err != nil {
 		return Outcome{Failure: account.GeneratorFailed, Detail: usererror.Cause(err)}, nil
 	}
-	return r.previewUserLookup(ctx, cred)
+	return r.checkLookupLoginAllowed(ctx, cred)
 }
 
-// previewUserLookup is the dry run of lookUpUser. It returns an outcome with a failure if the login that the lookup needs, that of the
+// checkLookupLoginAllowed is the dry run of lookUpUser. It returns an outcome with a failure if the login that the lookup needs, that of the
 // directory or of the user itself, would not be allowed.
-func (r *Rotator) previewUserLookup(ctx context.Context, cred account.Credential) (Outcome, error) {
+func (r *Rotator) checkLookupLoginAllowed(ctx context.Context, cred account.Credential) (Outcome, error) {
 	integration := rotatingUser(cred)
 
 	// The login is the user's own, unless a directory sets the password.
@@ -44,10 +44,10 @@ func (r *Rotator) previewUserLookup(ctx context.Context, cred account.Credential
 	if cred.RotationMethod == account.MethodDirectory {
 		d, err := r.directories.loadPermitted(ctx, integration)
 		if err != nil {
-			return lookUpFailed(integration, err), nil
+			return unsentLookupOutcome(integration, err), nil
 		}
 		user = d.Account()
-		a = Attempt{Kind: storedLogin, EntryID: d.ID, Endpoint: d.target.Endpoint, Policy: d.policy, DirectoryID: d.LookupDirectoryID}
+		a = Attempt{Kind: storedLogin, EntryID: d.ID, Endpoint: d.target.Endpoint, Policy: d.policy, DirectoryID: d.OwnUserLookupDirectoryID}
 	}
 
 	if !oracle.HostAllowed(a.Endpoint.AllowedHosts, a.Endpoint.ServerURL) {
@@ -61,7 +61,7 @@ func (r *Rotator) previewUserLookup(ctx context.Context, cred account.Credential
 	case decision.Denial == lockout.Allowed, decision.Denial == lockout.DenyInFlight: // a login in flight ends by itself
 		return Outcome{}, nil
 	case cred.RotationMethod == account.MethodDirectory:
-		return lookUpFailed(integration, errDirectoryHeld), nil
+		return unsentLookupOutcome(integration, errDirectoryHeld), nil
 	default:
 		return loginDeniedOutcome(decision), nil
 	}

@@ -17,7 +17,7 @@ func (r *Rotator) verifyAfterPasswordSet(ctx context.Context, cred account.Crede
 	test.phaseSentStoredAt = sentAt
 
 	// Log in at once if a pair's other account is being served, or if a refusal would be retried after the wait anyway.
-	if cred.Standby != nil || test.retryRefusal {
+	if cred.Standby != nil || test.retryOnceIfRefused {
 		return r.verifyAndSaveRotation(ctx, cred, test)
 	}
 
@@ -50,14 +50,14 @@ func newPasswordLoginParams(cred account.Credential, now time.Time) rotationLogi
 	// If somebody is waiting for the password, try it at once and retry a refusal. But after failed logins, a login that comes
 	// too early could lock the account, or leave no budget for a second one.
 	noFailures := len(cred.Ledger.Charges) == 0 && cred.Ledger.ReaderFailures == 0
-	return rotationLoginParams{by: lockout.ByOperator, retryRefusal: cred.VerificationUrgent() && noFailures}
+	return rotationLoginParams{by: lockout.ByOperator, retryOnceIfRefused: cred.VerificationUrgent() && noFailures}
 }
 
-// verifyWithRetry tests a password that was just set. If test.retryRefusal is set and the guard allows it, a refusal is retried after
+// verifyWithRetry tests a password that was just set. If test.retryOnceIfRefused is set and the guard allows it, a refusal is retried after
 // account.PropagationDelay.
 func (r *Rotator) verifyWithRetry(ctx context.Context, cred account.Credential, test rotationLoginParams) (account.Verification, error) {
 	result, err := r.verify(ctx, cred, test)
-	if err != nil || !test.retryRefusal || !result.Refused() {
+	if err != nil || !test.retryOnceIfRefused || !result.Refused() {
 		return result, err
 	}
 
@@ -102,7 +102,7 @@ func (r *Rotator) verifyAndSaveRotation(ctx context.Context, cred account.Creden
 	now := clock.Now()
 	outcome := Outcome{
 		Failure: account.NotProved,
-		Detail:  account.CauseText(result.Findings),
+		Detail:  account.SurveyFailureText(result.Findings),
 		Denial:  result.Decision.Denial,
 		RetryAt: result.Decision.Until,
 	}

@@ -34,7 +34,7 @@ type Rotator struct {
 	verifier    *Verifier
 	surveyor    Surveyor
 	directories *DirectoryClient
-	setter      Setter
+	setter      PasswordSetter
 	source      PasswordGenerator
 
 	mu      sync.Mutex
@@ -42,7 +42,7 @@ type Rotator struct {
 }
 
 // NewRotator returns a Rotator.
-func NewRotator(s *store.Store, verifier *Verifier, surveyor Surveyor, directories *DirectoryClient, setter Setter, source PasswordGenerator) *Rotator {
+func NewRotator(s *store.Store, verifier *Verifier, surveyor Surveyor, directories *DirectoryClient, setter PasswordSetter, source PasswordGenerator) *Rotator {
 	return &Rotator{
 		store:       s,
 		verifier:    verifier,
@@ -74,12 +74,12 @@ func (r *Rotator) Running(owner account.PasswordOwner) bool {
 	return r.running[owner]
 }
 
-// withCredential loads the credential of an integration or directory and passes it to work. While work runs, other rotations
+// runWithLockedCredential loads the credential of an integration or directory and passes it to work. While work runs, other rotations
 // of that entry fail with ErrRunning, and other logins to the account selected by side have to wait.
-func (r *Rotator) withCredential(
+func (r *Rotator) runWithLockedCredential(
 	ctx context.Context, owner account.PasswordOwner, side account.Side, work func(cred account.Credential) (Outcome, error),
 ) (Outcome, error) {
-	end, err := r.begin(owner)
+	end, err := r.markRunning(owner)
 	if err != nil {
 		return Outcome{}, err
 	}
@@ -116,8 +116,8 @@ func (r *Rotator) withCredential(
 	return work(cred)
 }
 
-// begin marks a rotation as running until end is called. It returns ErrRunning if the owner already has one.
-func (r *Rotator) begin(owner account.PasswordOwner) (end func(), err error) {
+// markRunning marks a rotation as running until end is called. It returns ErrRunning if the owner already has one.
+func (r *Rotator) markRunning(owner account.PasswordOwner) (end func(), err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.running[owner] {
@@ -182,14 +182,14 @@ func (r *Rotator) save(ctx context.Context, loaded, next account.Credential, ste
 
 // rotationLoginParams holds the parameters of one login during a rotation.
 type rotationLoginParams struct {
-	kind              AttemptKind
-	passwords         account.Passwords
-	password          secret.Value
-	by                lockout.Initiator
-	subject           lockout.Subject // the stored credential against which a refusal is recorded, or zero for none
-	phaseSentStoredAt time.Time       // when PhaseSent was written to storage, or zero; see Attempt.LastStorageWriteAt
-	release           bool            // an operator's release, which must not spend the account's last attempt
-	retryRefusal      bool            // if Oracle refuses the login, retry once after account.PropagationDelay
+	kind               AttemptKind
+	passwords          account.Passwords
+	password           secret.Value
+	by                 lockout.Initiator
+	subject            lockout.Subject // the stored credential against which a refusal is recorded, or zero for none
+	phaseSentStoredAt  time.Time       // when PhaseSent was written to storage, or zero; see Attempt.LastStorageWriteAt
+	release            bool            // an operator's release, which must not spend the account's last attempt
+	retryOnceIfRefused bool            // if Oracle refuses the login, retry once after account.PropagationDelay
 }
 
 // verify sends one login if the lockout guard allows it. The caller must hold the account's lock.

@@ -104,10 +104,10 @@ func (e *Engine) dueEntryLabels(now time.Time) []string {
 func (e *Engine) TimesOf(name string, now time.Time) (sweep.JobSchedule, bool) {
 	ref := store.ParseLabel(name)
 	if ref.Kind == store.KindDirectory {
-		return e.directoryTimes(ref.Name, now)
+		return e.directoryJobSchedule(ref.Name, now)
 	}
 	if ref.Kind == store.KindSigner {
-		return e.signerTimes(ref.Name, now)
+		return e.signerJobSchedule(ref.Name, now)
 	}
 
 	snapshot, found := e.cache.Snapshot(name)
@@ -122,7 +122,7 @@ func (e *Engine) TimesOf(name string, now time.Time) (sweep.JobSchedule, bool) {
 	stateChanged := reported.Seq != snapshot.EffectiveRecord().ReportedState.Seq
 	if stateChanged || e.cache.HasUnsavedRead(name) {
 		wake = now
-		if e.busy(name) {
+		if e.isCheckingOrRotating(name) {
 			wake = now.Add(stateSaveDelay)
 		}
 	}
@@ -131,16 +131,16 @@ func (e *Engine) TimesOf(name string, now time.Time) (sweep.JobSchedule, bool) {
 	return sweep.JobSchedule{Host: snapshot.Integration.ServerURL, DueAt: due, StatusChangeAt: wake, NextCheckSlotAt: snapshot.NextCheckSlot(now)}, true
 }
 
-// busy reports whether the integration is being checked or rotated. Callers then postpone storing its state, so that temporary states stay
+// isCheckingOrRotating reports whether the integration is being checked or rotated. Callers then postpone storing its state, so that temporary states stay
 // out of the event history.
-func (e *Engine) busy(name string) bool {
+func (e *Engine) isCheckingOrRotating(name string) bool {
 	return e.runningChecks.has(name) || e.rotator.Running(account.PasswordOwner{Kind: account.OwnerIntegration, Name: name})
 }
 
 // Limits returns the mount's limits on concurrent jobs, and whether jobs start automatically. It implements sweep.JobRunner.
 func (e *Engine) Limits() sweep.Limits {
 	config := e.cache.Config()
-	return sweep.Limits{MaxJobs: config.MaxChecks, MaxJobsPerHost: config.MaxChecksPerHost, StartJobsWhenDue: !config.DisableSweep}
+	return sweep.Limits{MaxJobs: config.MaxConcurrentChecks, MaxJobsPerHost: config.MaxConcurrentChecksPerHost, StartJobsWhenDue: !config.DisableSweep}
 }
 
 // checkResult returns how a sweep lists a check that has just ended with the lockout guard's decision.
@@ -184,7 +184,7 @@ func (e *Engine) saveReportedState(ctx context.Context, name string, now time.Ti
 
 	return e.store.Update(ctx, store.IntegrationRef(name), func(tx *store.EntryWriter) error {
 		stored, found := e.cache.Integration(name)
-		if !found || e.busy(name) {
+		if !found || e.isCheckingOrRotating(name) {
 			return nil
 		}
 
@@ -252,13 +252,13 @@ func (e *Engine) requireRotationDue(cred account.Credential) error {
 	return nil
 }
 
-// signerTimes returns when the next step of a signer's key renewal is due, and reports whether the signer exists.
-func (e *Engine) signerTimes(name string, now time.Time) (sweep.JobSchedule, bool) {
+// signerJobSchedule returns when the next step of a signer's key renewal is due, and reports whether the signer exists.
+func (e *Engine) signerJobSchedule(name string, now time.Time) (sweep.JobSchedule, bool) {
 	signer, found := e.cache.Signer(name)
 	if !found {
 		return sweep.JobSchedule{}, false
 	}
-	_, at := signer.ToAccount().Next(now)
+	_, at := signer.ToAccount().NextStep(now)
 	return sweep.JobSchedule{Host: signer.Signer.URL, DueAt: at}, true
 }
 
@@ -292,11 +292,11 @@ func (e *Engine) MarkTimeDrivenChanges(now time.Time) {
 		}
 	}
 
-	e.cache.MarkChanged(changed)
+	e.cache.MarkChangedForReport(changed)
 }
 
-// Plan returns the due work, the longest overdue first.
-func (e *Engine) Plan(now time.Time) []sweep.Result {
+// DueWork returns the due work, the longest overdue first.
+func (e *Engine) DueWork(now time.Time) []sweep.Result {
 	var plan []sweep.Result
 	for _, label := range slices.Sorted(slices.Values(e.dueEntryLabels(now))) {
 		if result, listed := e.dueSweepWork(label, now); listed {
@@ -312,11 +312,11 @@ func (e *Engine) Plan(now time.Time) []sweep.Result {
 func (e *Engine) dueSweepWork(label string, now time.Time) (result sweep.Result, listed bool) {
 	ref := store.ParseLabel(label)
 	if ref.Kind == store.KindDirectory {
-		action, at := e.directoryDue(ref.Name, now)
+		action, at := e.nextDirectoryAction(ref.Name, now)
 		return sweep.Result{Name: label, Action: action, DueSince: at}, isDue(at, now)
 	}
 	if ref.Kind == store.KindSigner {
-		times, found := e.signerTimes(ref.Name, now)
+		times, found := e.signerJobSchedule(ref.Name, now)
 		return sweep.Result{Name: label, Action: account.ActionCheck, DueSince: times.DueAt}, found && isDue(times.DueAt, now)
 	}
 

@@ -14,8 +14,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 )
 
-// Setter asks directories to set passwords.
-type Setter interface {
+// PasswordSetter asks directories to set passwords.
+type PasswordSetter interface {
 	SetPassword(ctx context.Context, directory oracle.Directory, userID, username string, password secret.Value) oracle.SetResponse
 	SetPasswordByCachedToken(ctx context.Context, directory oracle.Directory, userID, username string, password secret.Value) (oracle.SetResponse, bool)
 }
@@ -24,14 +24,14 @@ type Setter interface {
 // lookup itself, which also verifies its current password.
 func (r *Rotator) lookUpUser(ctx context.Context, cred account.Credential) (TimedStatus, Outcome, error) {
 	if cred.RotationMethod == account.MethodSelf {
-		return r.lookUpSelf(ctx, cred)
+		return r.lookUpWithUserPassword(ctx, cred)
 	}
 
 	integration := rotatingUser(cred)
 	look, err := r.directories.lookUp(ctx, integration)
 	switch {
 	case err != nil:
-		return TimedStatus{}, lookUpFailed(integration, err), nil
+		return TimedStatus{}, unsentLookupOutcome(integration, err), nil
 	case look.Login == oracle.LoginRefused, look.Answer.Outcome.MayLackPrivilege():
 		return TimedStatus{}, Outcome{Failure: account.DirectoryRefused, Detail: account.AnswerText(look.Answer)}, nil
 	}
@@ -39,8 +39,8 @@ func (r *Rotator) lookUpUser(ctx context.Context, cred account.Credential) (Time
 	return userOrFailure(look)
 }
 
-// lookUpFailed returns the outcome of a rotation whose look-up could not be sent.
-func lookUpFailed(integration account.Integration, err error) Outcome {
+// unsentLookupOutcome returns the outcome of a rotation whose look-up could not be sent.
+func unsentLookupOutcome(integration account.Integration, err error) Outcome {
 	if errors.Is(err, errDirectoryHeld) && integration.DirectoryState == account.DirectoryRejected {
 		return Outcome{Failure: account.DirectoryRefused}
 	}
@@ -65,15 +65,15 @@ func userOrFailure(look timedLookup) (TimedStatus, Outcome, error) {
 
 // directoryFailureFor returns DirectoryForbids if err means that the directory may not manage the user, and DirectoryUnanswered otherwise.
 func directoryFailureFor(err error) account.RotationFailure {
-	if isDirectoryScopeError(err) {
+	if isUserNotPermittedError(err) {
 		return account.DirectoryForbids
 	}
 	return account.DirectoryUnanswered
 }
 
-// lookUpSelf looks up a user by logging in to the directory as that user, with its stored password. The lockout guard has to allow that
+// lookUpWithUserPassword looks up a user by logging in to the directory as that user, with its stored password. The lockout guard has to allow that
 // login. The caller must hold the account's lock.
-func (r *Rotator) lookUpSelf(ctx context.Context, cred account.Credential) (TimedStatus, Outcome, error) {
+func (r *Rotator) lookUpWithUserPassword(ctx context.Context, cred account.Credential) (TimedStatus, Outcome, error) {
 	limited, cancel := context.WithTimeout(ctx, jobs.LoginTimeout)
 	defer cancel()
 
@@ -163,7 +163,7 @@ func (c *DirectoryClient) loadPermittedToSet(ctx context.Context, i account.Inte
 
 // setPassword sets a user's password through the directory, if that is still permitted. An error means that nothing was sent.
 func (c *DirectoryClient) setPassword(
-	ctx context.Context, setter Setter, i account.Integration, userID string, password secret.Value,
+	ctx context.Context, setter PasswordSetter, i account.Integration, userID string, password secret.Value,
 ) (oracle.SetResponse, error) {
 	d, err := c.loadPermittedToSet(ctx, i)
 	if err != nil {

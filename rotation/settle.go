@@ -14,7 +14,7 @@ import (
 
 // Resume continues an unfinished rotation, which another process may have started.
 func (r *Rotator) Resume(ctx context.Context, owner account.PasswordOwner, o RotateOptions) (Outcome, error) {
-	return r.withCredential(ctx, owner, account.SideStandby, func(cred account.Credential) (Outcome, error) {
+	return r.runWithLockedCredential(ctx, owner, account.SideStandby, func(cred account.Credential) (Outcome, error) {
 		return r.resume(ctx, cred, o)
 	})
 }
@@ -121,14 +121,14 @@ func (r *Rotator) settle(ctx context.Context, cred account.Credential) (Outcome,
 
 	// An unchanged date proves that the password was not set. A new date proves nothing, because anybody may have set one.
 	if !progress.OldPasswordSetAt.IsZero() && user.Status.PasswordSetAt.Equal(progress.OldPasswordSetAt) {
-		return r.abandon(ctx, cred, notApplied(cred))
+		return r.abandon(ctx, cred, notAppliedOutcome(cred))
 	}
 	return r.settleByLogin(ctx, cred)
 }
 
-// notApplied returns the outcome of a password change that Oracle turned out not to have applied. Its detail describes the response or the
+// notAppliedOutcome returns the outcome of a password change that Oracle turned out not to have applied. Its detail describes the response or the
 // failure of that request, if the credential still has it.
-func notApplied(cred account.Credential) Outcome {
+func notAppliedOutcome(cred account.Credential) Outcome {
 	// LastErrorDetail describes a later login or an earlier rotation, and not the password change.
 	if cred.LastError != account.AnswerLost {
 		return Outcome{Failure: account.NotApplied}
@@ -199,7 +199,7 @@ func (r *Rotator) saveSettlingResult(
 		next := cred.AfterAbandonedRotation()
 		*next.AccountToRotate() = next.AccountToRotate().AfterAcceptedLogin(result.Began)
 		next.AccountToRotate().LoginRevision = next.AllocateLoginRevision() // a new revision invalidates earlier check results
-		return r.saveFailedRotation(ctx, cred, next, notApplied(cred), &result)
+		return r.saveFailedRotation(ctx, cred, next, notAppliedOutcome(cred), &result)
 	case result.Accepted():
 		return r.promote(ctx, cred, test.password, &result)
 	}
@@ -267,14 +267,14 @@ func (r *Rotator) markUnresolved(ctx context.Context, cred account.Credential, o
 // and stays within the engine's login budget. After locking the account, it calls stillRefused to confirm that the stored password
 // still fails, because an operator may have corrected it in the meantime.
 func (r *Rotator) TryCandidates(ctx context.Context, owner account.PasswordOwner, side account.Side, stillRefused func() bool) (Outcome, error) {
-	return r.withCredential(ctx, owner, side, func(cred account.Credential) (Outcome, error) {
+	return r.runWithLockedCredential(ctx, owner, side, func(cred account.Credential) (Outcome, error) {
 		passwords := *cred.Side(side)
 		if cred.Progress.PhaseOrIdle() != account.PhaseIdle || !stillRefused() {
 			return Outcome{}, nil
 		}
 
-		for _, candidate := range passwords.OtherCandidates() {
-			outcome, refused, err := r.tryCandidate(ctx, cred, side, candidate)
+		for _, candidate := range passwords.CandidatesExceptStored() {
+			outcome, refused, err := r.adoptCandidateIfAccepted(ctx, cred, side, candidate)
 			if err != nil || !refused {
 				return outcome, err
 			}
@@ -283,9 +283,9 @@ func (r *Rotator) TryCandidates(ctx context.Context, owner account.PasswordOwner
 	})
 }
 
-// tryCandidate logs in with a candidate, and makes it the stored password if Oracle accepts it. If Oracle refuses it, or has
+// adoptCandidateIfAccepted logs in with a candidate, and makes it the stored password if Oracle accepts it. If Oracle refuses it, or has
 // done so before, the caller should try the next one.
-func (r *Rotator) tryCandidate(
+func (r *Rotator) adoptCandidateIfAccepted(
 	ctx context.Context, cred account.Credential, side account.Side, candidate account.Candidate,
 ) (outcome Outcome, refused bool, err error) {
 	passwords := *cred.Side(side)
@@ -317,7 +317,7 @@ func (r *Rotator) tryCandidate(
 		Kind:            account.EventRotation,
 		Actor:           account.ActorEngine,
 		At:              now,
-		Side:            side,
+		TestedSide:      side,
 		Verification:    &result,
 		PasswordRotated: true,
 	})

@@ -22,7 +22,7 @@ type tokenChecker struct{ dependencies }
 
 // checkToken checks token access, stores the result, and schedules the next check. It returns the lockout guard's denial if an operator
 // has asked for a token that was not sent.
-func (c *tokenChecker) checkToken(ctx context.Context, req CheckRequest, limit tokenTestTimeLimit) (denial lockout.Decision, err error) {
+func (c *tokenChecker) checkToken(ctx context.Context, req CheckRequest, limit tokenLoginTimeLimit) (denial lockout.Decision, err error) {
 	limited, cancel := c.jobs.Detach(ctx, domainTimeout+jobs.LoginTimeout)
 	defer cancel()
 
@@ -43,7 +43,7 @@ func (c *tokenChecker) checkToken(ctx context.Context, req CheckRequest, limit t
 	by := req.Trigger.Initiator()
 	verified := unsentTokenVerification(errPasswordGoesFirst)
 	if by == lockout.ByOperator || !snapshot.TokenChecksSuspended() {
-		verified = c.verifyByToken(limited, entry, req.Name, tokenTest{by: by, probes: plans, timeLimit: limit})
+		verified = c.verifyByToken(limited, entry, req.Name, tokenLoginParams{by: by, probes: plans, timeLimit: limit})
 	}
 	if by == lockout.ByOperator && !verified.cachedTokenRefused {
 		denial = verified.decision
@@ -179,11 +179,11 @@ type TokenSurveyor interface {
 
 var errPasswordGoesFirst = errors.New("no token is tested before the password")
 
-// A tokenTest says who sends a token to the pod, for which probes, and how long the pod may take.
-type tokenTest struct {
+// A tokenLoginParams says who sends a token to the pod, for which probes, and how long the pod may take.
+type tokenLoginParams struct {
 	by                  lockout.Initiator
 	probes              []oracle.ModuleProbes
-	timeLimit           tokenTestTimeLimit
+	timeLimit           tokenLoginTimeLimit
 	skipChargeIfRefused bool // do not charge a refusal of the token, which verifies a new client secret
 }
 
@@ -215,7 +215,7 @@ func unsentTokenVerification(err error) tokenVerification {
 
 // verifyByToken probes the modules with the user's token. If the pod refuses a cached token, that token may have been revoked, so
 // verifyByToken retries with a new token.
-func (c *tokenChecker) verifyByToken(ctx context.Context, entry store.IntegrationEntry, name string, test tokenTest) tokenVerification {
+func (c *tokenChecker) verifyByToken(ctx context.Context, entry store.IntegrationEntry, name string, test tokenLoginParams) tokenVerification {
 	getToken := func() (oracle.UserToken, error) {
 		limited, cancel := context.WithTimeout(ctx, domainTimeout)
 		defer cancel()
@@ -225,7 +225,7 @@ func (c *tokenChecker) verifyByToken(ctx context.Context, entry store.Integratio
 	cached := c.tokens.CachedToken(entry)
 	token, err := getToken()
 	if err != nil {
-		return withoutToken(err)
+		return verificationWithoutToken(err)
 	}
 
 	verified := c.surveyByToken(ctx, name, entry, token, test)
@@ -240,15 +240,15 @@ func (c *tokenChecker) verifyByToken(ctx context.Context, entry store.Integratio
 	}
 
 	if token, err = getToken(); err != nil {
-		return withoutToken(err)
+		return verificationWithoutToken(err)
 	}
 	verified = c.surveyByToken(ctx, name, entry, token, test)
 	verified.cachedTokenRefused = true
 	return verified
 }
 
-// withoutToken returns the result of a check that got no token.
-func withoutToken(err error) tokenVerification {
+// verificationWithoutToken returns the result of a check that got no token.
+func verificationWithoutToken(err error) tokenVerification {
 	var none tokens.NoTokenError
 	if errors.As(err, &none) {
 		return tokenVerification{
@@ -262,7 +262,7 @@ func withoutToken(err error) tokenVerification {
 
 // surveyByToken probes the modules with a token, if the lockout guard allows it.
 func (c *tokenChecker) surveyByToken(
-	ctx context.Context, name string, entry store.IntegrationEntry, token oracle.UserToken, test tokenTest,
+	ctx context.Context, name string, entry store.IntegrationEntry, token oracle.UserToken, test tokenLoginParams,
 ) tokenVerification {
 	now := clock.Monotonic()
 	end := now.Add(test.timeLimit.timeoutAt(now))

@@ -22,20 +22,20 @@ const (
 	commitTime = time.Second / 2
 )
 
-// A tokenTestTimeLimit says how long the pod may take to answer the test of a token. The zero value allows jobs.LoginTimeout, as for a password.
-type tokenTestTimeLimit struct {
+// A tokenLoginTimeLimit says how long the pod may take to answer the test of a token. The zero value allows jobs.LoginTimeout, as for a password.
+type tokenLoginTimeLimit struct {
 	requestEnd        time.Time // the deadline of the request that waits for the result, or zero
 	alsoTestsPassword bool      // the Vault request is a check that also tests a password, so the token gets only minPodTime
 }
 
-// tokenTestTimeLimitOf returns the limit for a token whose result must be stored by the deadline of ctx, if that has one.
-func tokenTestTimeLimitOf(ctx context.Context) tokenTestTimeLimit {
+// tokenLoginTimeLimitOf returns the limit for a token whose result must be stored by the deadline of ctx, if that has one.
+func tokenLoginTimeLimitOf(ctx context.Context) tokenLoginTimeLimit {
 	deadline, _ := ctx.Deadline()
-	return tokenTestTimeLimit{requestEnd: deadline}
+	return tokenLoginTimeLimit{requestEnd: deadline}
 }
 
 // timeoutAt returns the time that the pod gets for a token that is sent now.
-func (l tokenTestTimeLimit) timeoutAt(now time.Time) time.Duration {
+func (l tokenLoginTimeLimit) timeoutAt(now time.Time) time.Duration {
 	switch {
 	case l.alsoTestsPassword:
 		return minPodTime

@@ -20,13 +20,13 @@ import (
 type Writer struct {
 	dependencies
 	tokenChecker *tokenChecker
-	moving       keylock.Locks[store.Reference]
+	podMoveLocks keylock.Locks[store.Reference]
 }
 
 // An IntegrationWriteResult describes a successful write. For a dry run, it describes the write as if Oracle had accepted every login.
 type IntegrationWriteResult struct {
 	Change                 patch.IntegrationChange // what the write asked for, before its logins
-	Plan                   WritePlan
+	LoginPlan              WritePlan
 	Entry                  store.IntegrationEntry
 	Snapshot               account.Snapshot
 	NextRotation           time.Time // when the next rotation is due; that rotation may start before the write returns
@@ -46,7 +46,7 @@ type plannedWrite struct {
 // WriteIntegration applies p to the stored integration, verifies the result, and stores it. A failed verification is recorded in the
 // login ledger, and leaves the integration's fields unchanged.
 func (w *Writer) WriteIntegration(ctx context.Context, p patch.Integration) (IntegrationWriteResult, error) {
-	old, err := w.storedIntegration(ctx, p.Name)
+	old, err := w.storedIntegrationOrZero(ctx, p.Name)
 	if err != nil {
 		return IntegrationWriteResult{}, err
 	}
@@ -77,7 +77,7 @@ func (w *Writer) applyKnownPasswordDates(ctx context.Context, name string, old s
 			return nil
 		}
 
-		age, err := w.store.KnownAge(ctx, name, old, *password)
+		age, err := w.store.RecallPasswordAuditAge(ctx, name, old, *password)
 		if date := age.DateIfStoredAgain(); !date.SetAt.IsZero() {
 			password.PasswordSetTime = date.SetAt
 			password.PasswordSetSource = date.Source
@@ -92,8 +92,8 @@ func (w *Writer) applyKnownPasswordDates(ctx context.Context, name string, old s
 	)
 }
 
-// storedIntegration returns an integration with its passwords, or the zero entry if there is none. It also loads the cache.
-func (w *Writer) storedIntegration(ctx context.Context, name string) (store.IntegrationEntry, error) {
+// storedIntegrationOrZero returns an integration with its passwords, or the zero entry if there is none. It also loads the cache.
+func (w *Writer) storedIntegrationOrZero(ctx context.Context, name string) (store.IntegrationEntry, error) {
 	if err := w.cache.Load(ctx); err != nil {
 		return store.IntegrationEntry{}, err
 	}
@@ -107,7 +107,7 @@ func (w *Writer) writeIntegration(
 	ctx context.Context, options patch.Options, old store.IntegrationEntry, change patch.IntegrationChange,
 ) (IntegrationWriteResult, error) {
 	if !options.DryRun {
-		if err := cmp.Or(w.bindPods(ctx, old), w.bindPods(ctx, change.Entry)); err != nil {
+		if err := cmp.Or(w.bindSignerAndDirectoryPods(ctx, old), w.bindSignerAndDirectoryPods(ctx, change.Entry)); err != nil {
 			return IntegrationWriteResult{}, err
 		}
 	}
@@ -118,9 +118,9 @@ func (w *Writer) writeIntegration(
 		return IntegrationWriteResult{}, err
 	}
 
-	// Reserve the accounts for this write. When the write ends, ReleaseClaims frees those that the stored entry does not use.
+	// Reserve the accounts for this write. When the write ends, ReleaseUnusedAccountClaims frees those that the stored entry does not use.
 	if !options.DryRun {
-		defer w.cache.ReleaseClaims(options.Name, old, change.Entry)
+		defer w.cache.ReleaseUnusedAccountClaims(options.Name, old, change.Entry)
 	}
 	if err := w.claimAccounts(options, change.Entry); err != nil {
 		return IntegrationWriteResult{}, err
@@ -130,7 +130,7 @@ func (w *Writer) writeIntegration(
 		change.Entry.ID = rand.Text()
 	}
 	stored, _ := w.cache.Snapshot(options.Name)
-	p, err := w.planEarlierPasswordLogins(ctx, plannedWrite{
+	p, err := w.requireReusedPasswordLogin(ctx, plannedWrite{
 		Options:           options,
 		IntegrationChange: change,
 		old:               old,
@@ -168,9 +168,9 @@ func mustEnforceSignerPod(old, next store.IntegrationEntry) bool {
 	return slices.ContainsFunc(next.Logins(), func(l store.LoginWithFieldNames) bool { return store.AddsSignedUser(old, next, l.Username) })
 }
 
-// bindPods makes an integration's signer and directory store which pods they serve, unless they have done so. They derive those pods from
+// bindSignerAndDirectoryPods makes an integration's signer and directory store which pods they serve, unless they have done so. They derive those pods from
 // their integrations, so a write or deletion of one could otherwise change the result.
-func (w *Writer) bindPods(ctx context.Context, entry store.IntegrationEntry) error {
+func (w *Writer) bindSignerAndDirectoryPods(ctx context.Context, entry store.IntegrationEntry) error {
 	return cmp.Or(w.tokens.BindSignerPod(ctx, entry.Signer), w.store.BindDirectoryPods(ctx, entry.Directory))
 }
 

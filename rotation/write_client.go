@@ -22,20 +22,20 @@ func (w *Writer) detectReusedClientSecret(ctx context.Context, p patch.Integrati
 		return nil
 	}
 
-	age, err := w.store.KnownAge(ctx, p.Name, old, change.Entry.ClientLogin().PasswordsEntry)
+	age, err := w.store.RecallPasswordAuditAge(ctx, p.Name, old, change.Entry.ClientLogin().PasswordsEntry)
 	if err != nil || age.FirstStoredAt.IsZero() {
 		return err
 	}
 
 	if change.SecretDateRemark == account.AgeAssumed && !p.Client.SecretSetTime.Null {
 		change.Entry.Client.SetTime = age.DateIfStoredAgain().SetAt
-		change.Entry.Client.SetSource = age.DateIfStoredAgain().Source
+		change.Entry.Client.SetTimeSource = age.DateIfStoredAgain().Source
 		change.SecretDateRemark = account.AgeRecalled
 	}
 
 	// A repeated run of a deployment script may send an old secret, which has been regenerated in Oracle since.
-	change.RestoresEarlierSecret = old.ID != ""
-	if change.RestoresEarlierSecret && !p.Verify && change.Entry.Disabled {
+	change.RestoresOldClientSecret = old.ID != ""
+	if change.RestoresOldClientSecret && !p.Verify && change.Entry.Disabled {
 		change.Warnings = append(change.Warnings, "this is an earlier client secret: unless it is valid, store the valid one before you enable the integration")
 	}
 	return nil
@@ -64,7 +64,7 @@ func (p plannedWrite) clientSecretError(verified tokenVerification) error {
 	case verified.refusal == oracle.ScopeRefused:
 		return usererror.New(usererror.TokenDenied, "nothing was stored, because the identity domain refused the scope (%s): "+
 			"add Fusion's scope to the application's resources, and copy it from there", answer)
-	case verified.refusal != oracle.NotRefused && p.RestoresEarlierSecret:
+	case verified.refusal != oracle.NotRefused && p.RestoresOldClientSecret:
 		return usererror.New(usererror.TokenDenied, "nothing was stored, because this is an earlier client secret, "+
 			"and the identity domain refused it (%s): omit client_secret, or send the current one", answer)
 	case verified.refusal != oracle.NotRefused:
@@ -85,7 +85,7 @@ func (p plannedWrite) clientSecretError(verified tokenVerification) error {
 // untestedTokenAdvice returns the sentence that ends the error for a token that could not be tested.
 func (p plannedWrite) untestedTokenAdvice() string {
 	switch {
-	case p.RestoresEarlierSecret:
+	case p.RestoresOldClientSecret:
 		return "This is an earlier client secret, which is stored only after it has worked."
 	case p.HasNewClientSecret && p.RemovesPassword:
 		return "Then repeat the write."

@@ -21,7 +21,7 @@ func (w *Writer) commit(ctx context.Context, p plannedWrite, logins loginResults
 	afterUnlock := func(result IntegrationWriteResult) IntegrationWriteResult {
 		w.tokens.TryBindSignerPod(ctx, p.Entry.Signer)
 		w.store.TryBindDirectoryPods(ctx, p.Entry.Directory)
-		result.Warnings = append(result.Warnings, w.allowUntriedPasswordLogins(ctx, p, logins)...)
+		result.Warnings = append(result.Warnings, w.allowUntriedPasswordsOnce(ctx, p, logins)...)
 		return result
 	}
 
@@ -44,7 +44,7 @@ func (w *Writer) putIntegration(ctx context.Context, tx *store.EntryWriter, p pl
 
 	now := clock.Now()
 	before, _ := w.cache.Snapshot(p.Name)
-	entry := p.verifiedEntry(logins)
+	entry := p.entryWithLoginResults(logins)
 	entry.Modified = now
 	entry.Revision = p.old.Revision + 1
 	if p.RemovesPassword && before.DomainShowsLoginsEnded() {
@@ -74,7 +74,7 @@ func (w *Writer) putIntegration(ctx context.Context, tx *store.EntryWriter, p pl
 // preview is the dry run of commit. It returns the result that the write would have, and stores nothing.
 func (w *Writer) preview(p plannedWrite, logins loginResults) IntegrationWriteResult {
 	now := clock.Now()
-	entry := p.verifiedEntry(logins)
+	entry := p.entryWithLoginResults(logins)
 	before, _ := w.cache.Snapshot(p.Name)
 	return p.result(entry, before, w.snapshotAfter(p, entry, before, logins, now), logins, now)
 }
@@ -96,9 +96,9 @@ func (w *Writer) checkUnchanged(ctx context.Context, p plannedWrite) error {
 	return w.claimAccounts(p.Options, p.Entry)
 }
 
-// verifiedEntry returns the requested entry with a new login revision for each account that needs verification, which invalidates its
+// entryWithLoginResults returns the requested entry with a new login revision for each account that needs verification, which invalidates its
 // earlier check results. A password is marked as verified if Oracle accepted it during the write.
-func (p plannedWrite) verifiedEntry(logins loginResults) store.IntegrationEntry {
+func (p plannedWrite) entryWithLoginResults(logins loginResults) store.IntegrationEntry {
 	entry := p.Entry.Clone()
 
 	// Both accounts take their revisions from one counter, because a rotation exchanges them.
@@ -117,12 +117,12 @@ func (p plannedWrite) verifiedEntry(logins loginResults) store.IntegrationEntry 
 	entry.Rotation.HighestLoginRevision = revision
 
 	if logins.current != nil {
-		entry.StoredPasswordWorked = true
-		entry.AnyPasswordWorked = true
+		entry.StoredPasswordEverWorked = true
+		entry.AnyPasswordEverWorked = true
 	}
 	if logins.standby != nil && logins.standby.Accepted() {
-		entry.Standby.StoredPasswordWorked = true
-		entry.Standby.AnyPasswordWorked = true
+		entry.Standby.StoredPasswordEverWorked = true
+		entry.Standby.AnyPasswordEverWorked = true
 	}
 
 	return entry
@@ -186,7 +186,7 @@ func (p plannedWrite) updateStandby(before, after *account.Snapshot, logins logi
 func (p plannedWrite) result(entry store.IntegrationEntry, before, after account.Snapshot, logins loginResults, now time.Time) IntegrationWriteResult {
 	return IntegrationWriteResult{
 		Change:                 p.IntegrationChange,
-		Plan:                   p.plan,
+		LoginPlan:              p.plan,
 		Entry:                  entry,
 		Snapshot:               after,
 		Warnings:               slices.Concat(p.Warnings, logins.warnings),
@@ -195,9 +195,9 @@ func (p plannedWrite) result(entry store.IntegrationEntry, before, after account
 	}
 }
 
-// allowUntriedPasswordLogins lets a scheduled check try, once, each password that the write has stored without a login. It returns a
+// allowUntriedPasswordsOnce lets a scheduled check try, once, each password that the write has stored without a login. It returns a
 // warning for each password that no check will try.
-func (w *Writer) allowUntriedPasswordLogins(ctx context.Context, p plannedWrite, logins loginResults) (warnings []string) {
+func (w *Writer) allowUntriedPasswordsOnce(ctx context.Context, p plannedWrite, logins loginResults) (warnings []string) {
 	if logins.untried != "" {
 		warnings = w.allowOneCheckDuringHold(ctx, p.Entry, p.Entry.Username, logins.untried, p.Name)
 	}

@@ -25,7 +25,7 @@ type DirectoryWriteResult struct {
 
 // WriteDirectory applies p to the stored directory, verifies the result, and stores it.
 func (w *Writer) WriteDirectory(ctx context.Context, p patch.Directory) (DirectoryWriteResult, error) {
-	old, err := w.storedDirectory(ctx, p.Name)
+	old, err := w.storedDirectoryOrZero(ctx, p.Name)
 	if err != nil {
 		return DirectoryWriteResult{}, err
 	}
@@ -43,8 +43,8 @@ func (w *Writer) WriteDirectory(ctx context.Context, p patch.Directory) (Directo
 	return w.writeDirectory(ctx, p.Options, old, change)
 }
 
-// storedDirectory returns a directory with its secret, or the zero entry if there is none. It also loads the cache.
-func (w *Writer) storedDirectory(ctx context.Context, name string) (store.DirectoryEntry, error) {
+// storedDirectoryOrZero returns a directory with its secret, or the zero entry if there is none. It also loads the cache.
+func (w *Writer) storedDirectoryOrZero(ctx context.Context, name string) (store.DirectoryEntry, error) {
 	if err := w.cache.Load(ctx); err != nil {
 		return store.DirectoryEntry{}, err
 	}
@@ -57,7 +57,7 @@ func (w *Writer) writeDirectory(
 	ctx context.Context, options patch.Options, old store.DirectoryEntry, change patch.DirectoryChange,
 ) (DirectoryWriteResult, error) {
 	// Ask for a confirmation only if the write is otherwise valid.
-	if err := cmp.Or(w.checkDirectory(old, change.Entry), change.MissingConfirmationErr); err != nil {
+	if err := cmp.Or(w.checkDirectoryChange(old, change.Entry), change.MissingConfirmationErr); err != nil {
 		return DirectoryWriteResult{}, err
 	}
 	if options.DryRun {
@@ -90,8 +90,8 @@ func (w *Writer) writeDirectory(
 
 		// A rotation of a fusion directory's own password needs to know that the password has worked. Client secrets are not rotated.
 		if look.Login == oracle.LoginAccepted && change.Entry.Kind == oracle.FusionDirectory {
-			change.Entry.StoredPasswordWorked = true
-			change.Entry.AnyPasswordWorked = true
+			change.Entry.StoredPasswordEverWorked = true
+			change.Entry.AnyPasswordEverWorked = true
 		}
 		// The lookup failed, but the write required only an accepted login, as for a client that just renews certificates. Do not store the
 		// failure as the directory's health.
@@ -106,9 +106,9 @@ func (w *Writer) writeDirectory(
 	return w.commitDirectory(ctx, options.Name, old, change, look)
 }
 
-// checkDirectory returns an error if the other entries or the settings forbid changing a directory from old to next.
-func (w *Writer) checkDirectory(old, next store.DirectoryEntry) error {
-	return cmp.Or(store.CheckEntry(w.cache, next), store.CheckClientNotShared(w.cache, old, next))
+// checkDirectoryChange returns an error if the other entries or the settings forbid changing a directory from old to next.
+func (w *Writer) checkDirectoryChange(old, next store.DirectoryEntry) error {
+	return cmp.Or(store.CheckHostAndReferences(w.cache, next), store.CheckClientNotShared(w.cache, old, next))
 }
 
 // verifyDirectory tests the directory's login by looking up a user. It returns an error if the write must be rejected. Set restores if the
@@ -229,20 +229,20 @@ func (w *Writer) putDirectory(
 			"nothing was stored, because somebody else wrote this directory at the same time: "+
 				"run `vault read MOUNT/directories/%s`, then write again", name)
 	}
-	if err := w.checkDirectory(old, change.Entry); err != nil {
+	if err := w.checkDirectoryChange(old, change.Entry); err != nil {
 		return DirectoryWriteResult{}, err
 	}
 
 	result := DirectoryWriteResult{Entry: change.Entry, Warnings: change.Warnings}
 	entry := &result.Entry
-	entry.Pods = stored.Pods // the engine may have added one meanwhile
+	entry.BoundPodURLs = stored.BoundPodURLs // the engine may have added one meanwhile
 	switch {
 	case entry.Kind != oracle.IdentityDomain:
 	case old.ID == "":
-		entry.Pods = []string{} // empty but not nil, because nil marks an entry from an earlier release of the plugin
+		entry.BoundPodURLs = []string{} // empty but not nil, because nil marks an entry from an earlier release of the plugin
 	case oracle.Host(entry.URL) != oracle.Host(old.URL):
 		// The URL names another domain, so forget the old domain's pods. The two domains may have different users with the same names.
-		entry.Pods = []string{store.NoFirstPod}
+		entry.BoundPodURLs = []string{store.NoFirstPod}
 		result.DomainHostChanged = true
 	}
 

@@ -18,8 +18,8 @@ import (
 
 const standbyPrefix = "standby account: "
 
-// standbyError prefixes a user error with "standby account".
-func standbyError(err error) error {
+// withStandbyAccountPrefix prefixes a user error with "standby account".
+func withStandbyAccountPrefix(err error) error {
 	var user *usererror.Error
 	if !errors.As(err, &user) {
 		return err
@@ -84,7 +84,7 @@ func errRejected(verification account.Verification, s account.Snapshot) error {
 	case lags:
 		cause = wording.Paragraph(quote, "After a recent unlock, it may reject the right password until "+clock.Stamp(until)+".")
 		step = "If the password is right, store it with verify_connection=false, which spares the account: " + risk
-	case s.NearPasswordLoginsEnd(now) && !ledger.ShowsProblem():
+	case s.NearOrPastPasswordLoginsEnd(now) && !ledger.ShowsProblem():
 		ended := wording.DeadlineAdvice
 		if s.Token != nil {
 			ended = "Oracle may also have ended password logins."

@@ -17,7 +17,7 @@ import (
 //
 // A write sends fewer logins than planned in these cases:
 //   - It brings back a password that a rotation has replaced, as a repeated deployment script does, and has no cas to confirm that.
-//     Writer.planEarlierPasswordLogins refuses the write before the first login. Any other earlier password is tried once, and if
+//     Writer.requireReusedPasswordLogin refuses the write before the first login. Any other earlier password is tried once, and if
 //     Oracle rejects it, later writes of it are refused in the same way.
 //   - A required login fails, or the lockout guard denies it. The write ends there, and leaves the integration as it was.
 //     plannedWrite.attemptKind selects the guard's rules, such as not to send a password that Oracle has just refused.
@@ -52,7 +52,7 @@ const (
 	// or probes.
 	LoginAfterRotation
 	// LoginDeferred sends nothing, because the operator asked for no verification. The account is unverified until a check logs in.
-	// For an earlier password, Writer.planEarlierPasswordLogins changes it to LoginRequired.
+	// For an earlier password, Writer.requireReusedPasswordLogin changes it to LoginRequired.
 	LoginDeferred
 	// LoginRequired sends one login, and the write fails unless Oracle accepts it.
 	LoginRequired
@@ -112,7 +112,7 @@ func planWrite(
 
 	switch {
 	case !next.HasTokens():
-	case change.RestoresEarlierSecret && !next.Disabled:
+	case change.RestoresOldClientSecret && !next.Disabled:
 		plan.CurrentTokenLogin = LoginRequired
 	case next.Signer != old.Signer || newTarget, next.Client != nil && next.Client.Revision == "":
 		plan.CurrentTokenLogin = requiredOrDeferred

@@ -20,7 +20,7 @@ type passwordWrite struct {
 	old, next          store.PasswordsEntry
 	oldURL, nextURL    string
 	oldPasswordRefusal account.Refusal        // whether Oracle refuses the password in old
-	integration        store.IntegrationEntry // as it is stored; zero for a directory
+	oldIntegration     store.IntegrationEntry // as it is stored; zero for a directory
 }
 
 // writtenPasswordFacts holds what the engine knows about the past of a password that is being written. It is zero if that password is the stored
@@ -30,7 +30,7 @@ type writtenPasswordFacts struct {
 	workedBeforeReplacement bool      // Oracle accepted the password before another one took its place
 	isEarlierPassword       bool      // the password has worked, or was stored before for the account or its pair
 	isLastAcceptedPassword  bool      // it is the last password that Oracle accepted, although another one is stored
-	heldByOtherAccount      bool      // the password is the one stored for the pair's other account
+	isOtherSidePassword     bool      // the password is the one stored for the pair's other account
 
 	hasUnrefusedStoredPassword bool // the user has a stored password, which Oracle has not refused
 	retriedAndRefused          bool // a write has tried the password as an earlier one, and Oracle refused it
@@ -39,7 +39,7 @@ type writtenPasswordFacts struct {
 
 // mustVerifyBeforeServing reports whether applications may get the password only after Oracle has accepted it.
 func (h writtenPasswordFacts) mustVerifyBeforeServing() bool {
-	return h.isEarlierPassword || h.isLastAcceptedPassword || h.heldByOtherAccount
+	return h.isEarlierPassword || h.isLastAcceptedPassword || h.isOtherSidePassword
 }
 
 // forbidsReuse reports whether a write may neither store nor try the password. Set confirmed if the operator has confirmed the write with cas.
@@ -50,7 +50,7 @@ func (h writtenPasswordFacts) forbidsReuse(options patch.Options, confirmed, dis
 		return false
 	case !h.replacedByRotationAt.IsZero() && !confirmed:
 		return true
-	case options.IfRefused && h.workedBeforeReplacement: // An import never tries an earlier password.
+	case options.ReplaceOnlyIfRefused && h.workedBeforeReplacement: // An import never tries an earlier password.
 		return true
 	case !options.Verify && !confirmed && h.hasUnrefusedStoredPassword:
 		return true
@@ -66,15 +66,15 @@ func (h writtenPasswordFacts) forbidsReuse(options patch.Options, confirmed, dis
 	return !options.Verify && h.refusedAfterStoredRefusal
 }
 
-// planEarlierPasswordLogins returns p with a login required for each earlier password that the write brings back, unless the integration is
+// requireReusedPasswordLogin returns p with a login required for each earlier password that the write brings back, unless the integration is
 // disabled. It returns an error if the write may not try such a password. It sends no login.
-func (w *Writer) planEarlierPasswordLogins(ctx context.Context, p plannedWrite) (plannedWrite, error) {
+func (w *Writer) requireReusedPasswordLogin(ctx context.Context, p plannedWrite) (plannedWrite, error) {
 	check := func(side account.Side, next *store.PasswordsEntry, requirement *LoginRequirement) error {
 		if !requirement.NeedsVerification() {
 			return nil
 		}
 
-		history, err := w.writtenPasswordHistory(ctx, p.Options, w.changeOf(p, *next))
+		history, err := w.writtenPasswordHistory(ctx, p.Options, w.newPasswordWrite(p, *next))
 		switch {
 		case err != nil || !history.mustVerifyBeforeServing():
 			return err
@@ -96,9 +96,9 @@ func (w *Writer) planEarlierPasswordLogins(ctx context.Context, p plannedWrite) 
 	return p, err
 }
 
-// changeOf returns the passwordWrite for the written account next. Its old account is the stored one with the same user, which rotations
+// newPasswordWrite returns the passwordWrite for the written account next. Its old account is the stored one with the same user, which rotations
 // may have made the current one or the standby. If neither has that user, the old account is the current one.
-func (w *Writer) changeOf(p plannedWrite, next store.PasswordsEntry) passwordWrite {
+func (w *Writer) newPasswordWrite(p plannedWrite, next store.PasswordsEntry) passwordWrite {
 	stored, _ := w.cache.Snapshot(p.Name)
 	c := passwordWrite{
 		old:                p.old.PasswordsEntry,
@@ -106,7 +106,7 @@ func (w *Writer) changeOf(p plannedWrite, next store.PasswordsEntry) passwordWri
 		next:               next,
 		nextURL:            p.Entry.ServerURL,
 		oldPasswordRefusal: stored.Refusal(),
-		integration:        p.old,
+		oldIntegration:     p.old,
 	}
 	if standby := p.old.Standby; standby != nil && stored.Standby != nil && standby.SameUser(next) {
 		c.old = *standby
@@ -115,7 +115,7 @@ func (w *Writer) changeOf(p plannedWrite, next store.PasswordsEntry) passwordWri
 
 	// A dry run must not confirm a guess of the password of a pair's other account. The cached entry has no passwords.
 	if p.DryRun {
-		c.integration, _ = w.cache.EntryOf(p.Name)
+		c.oldIntegration, _ = w.cache.EntryOf(p.Name)
 	}
 	return c
 }
@@ -135,7 +135,7 @@ func (w *Writer) checkEarlierDirectorySecret(ctx context.Context, options patch.
 	const confirmed, disabled = false, false // a directory's write has no cas, and a directory cannot be disabled
 	history, err := w.writtenPasswordHistory(ctx, options, change)
 	if err == nil && history.forbidsReuse(options, confirmed, disabled) {
-		err = errSecretReplaced(options, history, old)
+		err = errEarlierDirectorySecret(options, history, old)
 	}
 	return history.mustVerifyBeforeServing(), err
 }
@@ -161,18 +161,18 @@ func (w *Writer) writtenPasswordHistory(ctx context.Context, options patch.Optio
 	}
 
 	isPrevious := sameUser && c.next.Password.Equal(c.old.PreviousPassword)
-	other, _ := c.integration.OtherAccount(c.next.Username)
+	other, _ := c.oldIntegration.OtherAccount(c.next.Username)
 	h := writtenPasswordFacts{
 		workedBeforeReplacement:    isPrevious || ledger.AcceptedThenReplaced(fingerprint),
-		isLastAcceptedPassword:     sameUser && !c.old.StoredPasswordWorked && ledger.AcceptedPassword == fingerprint,
-		heldByOtherAccount:         c.next.Password.Equal(other.Password),
-		hasUnrefusedStoredPassword: sameUser && !c.oldPasswordRefusal.Refused,
+		isLastAcceptedPassword:     sameUser && !c.old.StoredPasswordEverWorked && ledger.AcceptedPassword == fingerprint,
+		isOtherSidePassword:        c.next.Password.Equal(other.Password),
+		hasUnrefusedStoredPassword: sameUser && !c.oldPasswordRefusal.StoredPasswordRefused,
 		retriedAndRefused:          ledger.OldPasswordRefused(fingerprint),
 	}
 	h.refusedAfterStoredRefusal = h.retriedAndRefused && ledger.RejectedSince(fingerprint, c.oldPasswordRefusal.FirstRefusedAt())
 
 	h.replacedByRotationAt, _ = ledger.ReplacedByRotation(fingerprint)
-	storedByRotation := c.old.PasswordGenerated && c.old.StoredPasswordWorked && account.IDOf(c.old.Username, c.oldURL) == user
+	storedByRotation := c.old.PasswordGenerated && c.old.StoredPasswordEverWorked && account.IDOf(c.old.Username, c.oldURL) == user
 	if h.replacedByRotationAt.IsZero() && isPrevious && storedByRotation {
 		h.replacedByRotationAt = c.old.PasswordSetTime
 	}
@@ -181,7 +181,7 @@ func (w *Writer) writtenPasswordHistory(ctx context.Context, options patch.Optio
 	// enough: an integration that is deleted and created again is written with its valid password.
 	h.isEarlierPassword = h.workedBeforeReplacement
 	if !h.isEarlierPassword && hasStored {
-		h.isEarlierPassword, err = w.isEarlierPassword(ctx, c.integration, c.next, c.nextURL)
+		h.isEarlierPassword, err = w.isEarlierPassword(ctx, c.oldIntegration, c.next, c.nextURL)
 	}
 	return h, err
 }
@@ -190,7 +190,7 @@ func (w *Writer) writtenPasswordHistory(ctx context.Context, options patch.Optio
 // accounts of a pair, so that a repeated write sends the password of the other account. If stored is a pair, that account's passwords count
 // too.
 func (w *Writer) isEarlierPassword(ctx context.Context, stored store.IntegrationEntry, written store.PasswordsEntry, serverURL string) (bool, error) {
-	earlier, err := w.userHadPassword(ctx, written, serverURL)
+	earlier, err := w.userHadPasswordBefore(ctx, written, serverURL)
 	other, paired := stored.OtherAccount(written.Username)
 	if earlier || err != nil || !paired {
 		return earlier, err
@@ -202,11 +202,11 @@ func (w *Writer) isEarlierPassword(ctx context.Context, stored store.Integration
 		return other.PasswordGenerated || other.Age.FirstStoredAt.Before(stored.Rotation.LastRotation), nil
 	}
 	other.Password = written.Password
-	return w.userHadPassword(ctx, other, stored.ServerURL)
+	return w.userHadPasswordBefore(ctx, other, stored.ServerURL)
 }
 
-// userHadPassword reports whether the password of login has worked or was stored for its user before.
-func (w *Writer) userHadPassword(ctx context.Context, login store.PasswordsEntry, serverURL string) (bool, error) {
+// userHadPasswordBefore reports whether the password of login has worked or was stored for its user before.
+func (w *Writer) userHadPasswordBefore(ctx context.Context, login store.PasswordsEntry, serverURL string) (bool, error) {
 	user := account.IDOf(login.Username, serverURL)
 	fingerprint, err := w.store.Fingerprint(ctx, user, login.Password.Value)
 	if err != nil {
@@ -215,7 +215,7 @@ func (w *Writer) userHadPassword(ctx context.Context, login store.PasswordsEntry
 	if w.cache.LedgerOf(user).AcceptedThenReplaced(fingerprint) {
 		return true, nil
 	}
-	return w.store.IsFormerPassword(ctx, login)
+	return w.store.IsRemovedPassword(ctx, login)
 }
 
 // noteEarlierPasswordRefused records in the ledger that Oracle has refused an earlier password, so that a repeated write does not try it

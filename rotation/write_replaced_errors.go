@@ -56,7 +56,7 @@ func (p plannedWrite) errReplaced(h writtenPasswordFacts, side account.Side) err
 	}
 
 	switch {
-	case p.IfRefused:
+	case p.ReplaceOnlyIfRefused:
 		return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent, because this is an earlier password of the account: "+
 			"correct it; if somebody set it again in Oracle, run %s", adopt)
 	case p.old.ID == "":
@@ -67,8 +67,8 @@ func (p plannedWrite) errReplaced(h writtenPasswordFacts, side account.Side) err
 		"if somebody set the old one again in Oracle, add %s, or run %s", h.denialText(p.old.Standby != nil), field, strings.Join(override, " "), adopt)
 }
 
-// errSecretReplaced returns the error for a directory's earlier password or client secret that the write may not try.
-func errSecretReplaced(options patch.Options, h writtenPasswordFacts, old store.DirectoryEntry) error {
+// errEarlierDirectorySecret returns the error for a directory's earlier password or client secret that the write may not try.
+func errEarlierDirectorySecret(options patch.Options, h writtenPasswordFacts, old store.DirectoryEntry) error {
 	if old.ID == "" {
 		return usererror.New(usererror.PasswordReplaced,
 			"nothing was stored and no login was sent: %s: set a new one in Oracle, and write that", h.denialText(false))

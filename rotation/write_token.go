@@ -23,7 +23,7 @@ func (w *Writer) verifyTokens(ctx context.Context, p plannedWrite, logins *login
 	if p.plan.CurrentTokenLogin == LoginDeferred {
 		logins.warnings = append(logins.warnings, "stored without a token: access by tokens is unchecked until a check verifies it")
 	}
-	if p.plan.CurrentTokenLogin == LoginRequired && p.RestoresEarlierSecret && !p.Verify {
+	if p.plan.CurrentTokenLogin == LoginRequired && p.RestoresOldClientSecret && !p.Verify {
 		logins.warnings = append(logins.warnings, "an earlier client secret needs a token, so verify_connection=false does not apply to it")
 	}
 	if p.DryRun {
@@ -39,7 +39,7 @@ func (w *Writer) verifyTokens(ctx context.Context, p plannedWrite, logins *login
 
 	if p.plan.StandbyTokenLogin == LoginRequired {
 		if _, err := w.verifyToken(ctx, p, p.Entry.Swapped()); err != nil {
-			return standbyError(err)
+			return withStandbyAccountPrefix(err)
 		}
 	}
 	return w.checkPasswordNotNeeded(p, logins.token)
@@ -47,7 +47,7 @@ func (w *Writer) verifyTokens(ctx context.Context, p plannedWrite, logins *login
 
 // verifyToken gets a token for the current account of entry, and probes the selected modules with it.
 func (w *Writer) verifyToken(ctx context.Context, p plannedWrite, entry store.IntegrationEntry) (*tokenVerification, error) {
-	test := tokenTest{by: lockout.ByEngine, probes: entry.ToAccount(p.Name).SelectedModuleProbes(), timeLimit: tokenTestTimeLimitOf(ctx)}
+	test := tokenLoginParams{by: lockout.ByEngine, probes: entry.ToAccount(p.Name).SelectedModuleProbes(), timeLimit: tokenLoginTimeLimitOf(ctx)}
 	available := timeBeforeCommit(ctx, domainTimeout+jobs.LoginTimeout)
 	if available < time.Second {
 		return nil, usererror.New(usererror.Unreachable, "nothing was stored, because no time was left to test the user's token. %s%s",
@@ -89,7 +89,7 @@ func (w *Writer) verifyToken(ctx context.Context, p plannedWrite, entry store.In
 func (w *Writer) verifySignerKey(ctx context.Context, entry store.IntegrationEntry) error {
 	ctx, cancel := context.WithTimeout(ctx, domainTimeout)
 	defer cancel()
-	return w.tokens.VerifySignerTrusted(ctx, entry)
+	return w.tokens.VerifyAndPromoteFirstKey(ctx, entry)
 }
 
 // sharedTimeAdvice is the next step if a token has run out of time in a write with several logins. Raising timeout would not help.
@@ -113,7 +113,7 @@ func (p plannedWrite) tokenError(entry store.IntegrationEntry, verified tokenVer
 			entry.Username, oracle.Host(entry.ServerURL), account.AnswerText(f.Cause), entry.Signer)
 	case f.CauseProbe != "" && f.Cause.Outcome == oracle.Timeout && p.plan.loginCount() > 1:
 		return usererror.New(usererror.Unreachable, "nothing was stored, because the user's token could not be tested: %s did not respond "+
-			"in time (%s). %s%s", oracle.Host(entry.ServerURL), account.CauseText(f), sharedTimeAdvice, p.untestedTokenAdvice())
+			"in time (%s). %s%s", oracle.Host(entry.ServerURL), account.SurveyFailureText(f), sharedTimeAdvice, p.untestedTokenAdvice())
 	case f.CauseProbe != "":
 		return usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable,
 			"nothing was stored, because the user's token could not be tested: %s %s",
@@ -159,14 +159,14 @@ func tokensProven(c *store.Cache, p plannedWrite, verified *tokenVerification) b
 // would remove a password that is still needed.
 func (w *Writer) dryRunVerifyTokens(ctx context.Context, p plannedWrite) error {
 	if p.plan.CurrentTokenLogin == LoginRequired {
-		if err := w.checkTokenAllowed(ctx, p.Name, p.Entry, p.plan.CurrentPasswordLogin); err != nil {
+		if err := w.checkGuardAllowsToken(ctx, p.Name, p.Entry, p.plan.CurrentPasswordLogin); err != nil {
 			return err
 		}
 	}
 
 	if p.plan.StandbyTokenLogin == LoginRequired {
-		if err := w.checkTokenAllowed(ctx, p.Name, p.Entry.Swapped(), p.plan.StandbyPasswordLogin); err != nil {
-			return standbyError(err)
+		if err := w.checkGuardAllowsToken(ctx, p.Name, p.Entry.Swapped(), p.plan.StandbyPasswordLogin); err != nil {
+			return withStandbyAccountPrefix(err)
 		}
 	}
 
@@ -177,9 +177,9 @@ func (w *Writer) dryRunVerifyTokens(ctx context.Context, p plannedWrite) error {
 	return w.checkPasswordNotNeeded(p, nil)
 }
 
-// checkTokenAllowed returns an error if verifyToken would be refused before it sends anything. The argument password says whether the write
+// checkGuardAllowsToken returns an error if verifyToken would be refused before it sends anything. The argument password says whether the write
 // logs in with the same account's password first.
-func (w *Writer) checkTokenAllowed(ctx context.Context, name string, entry store.IntegrationEntry, password LoginRequirement) error {
+func (w *Writer) checkGuardAllowsToken(ctx context.Context, name string, entry store.IntegrationEntry, password LoginRequirement) error {
 	if err := w.tokens.CheckConfigured(ctx, name, entry); err != nil {
 		return err
 	}

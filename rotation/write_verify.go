@@ -31,7 +31,7 @@ func (w *Writer) verifyPasswords(ctx context.Context, p plannedWrite, logins *lo
 		logins.warnings = append(logins.warnings, "stored without a login, because a rotation is running: the next check queries the modules")
 	}
 	if p.plan.CurrentPasswordLogin == LoginDeferred || p.plan.StandbyPasswordLogin == LoginDeferred {
-		if err := w.deferLogins(ctx, p, logins); err != nil {
+		if err := w.noteUnverifiedPasswords(ctx, p, logins); err != nil {
 			return err
 		}
 	}
@@ -61,8 +61,8 @@ func (w *Writer) verifyPasswords(ctx context.Context, p plannedWrite, logins *lo
 	}
 }
 
-// deferLogins notes the new passwords that a write stores without a login.
-func (w *Writer) deferLogins(ctx context.Context, p plannedWrite, logins *loginResults) (err error) {
+// noteUnverifiedPasswords notes the new passwords that a write stores without a login.
+func (w *Writer) noteUnverifiedPasswords(ctx context.Context, p plannedWrite, logins *loginResults) (err error) {
 	logins.warnings = append(logins.warnings, "stored without a login: the password is not verified until a check logs in with it")
 	if p.Entry.Disabled && len(p.usersWithEarlierPassword) > 0 {
 		logins.warnings = append(logins.warnings, earlierPasswordWarning)
@@ -117,7 +117,7 @@ func (w *Writer) verifyStandby(ctx context.Context, p plannedWrite, subject lock
 	standby := w.cache.SnapshotWithoutCheckResults(p.Name, p.Entry).Standby
 	logins.standby, err = w.verifyAccount(ctx, p, standby.Integration, subject, *p.Entry.Standby)
 	if err != nil {
-		return standbyError(err)
+		return withStandbyAccountPrefix(err)
 	}
 	for _, warning := range moduleWarnings(logins.standby.Findings) {
 		logins.warnings = append(logins.warnings, standbyPrefix+warning)
@@ -176,7 +176,7 @@ func (w *Writer) verifyAccount(
 	}
 
 	// An import may be repeated for months, so it never tries a refused password again by itself.
-	if p.Import && !p.RetryRefused && w.cache.LedgerOf(user).RejectedSince(fingerprint, time.Time{}) {
+	if p.FromImportCommand && !p.RetryRefused && w.cache.LedgerOf(user).RejectedSince(fingerprint, time.Time{}) {
 		return nil, patch.ErrRefusedBefore
 	}
 

@@ -87,7 +87,7 @@ func Snapshot() account.Snapshot {
 	s := account.Snapshot{
 		Integration: account.Integration{
 			Name: "gl", ID: "id", CredentialVersion: 1, LoginRevision: 1, ServerURL: "https://pod.example", Username: "API_GL",
-			Modules: []oracle.Module{oracle.GeneralLedger, oracle.Payables}, PasswordSet: Start, Modified: Start,
+			Modules: []oracle.Module{oracle.GeneralLedger, oracle.Payables}, PasswordSetAt: Start, Modified: Start,
 		},
 		Policy: p, HostAllowed: true,
 		Record: account.Record{

@@ -34,7 +34,7 @@ func WithToken(changes ...func(*account.TokenAccess)) Change {
 func ClientSecret(changes ...func(*account.TokenAccess)) Change {
 	return func(s *account.Snapshot) {
 		s.Integration.Client = &account.ClientSecretInfo{ConfigRevision: "one", DomainURL: "https://idcs.example", SecretSetAt: Start, FirstStoredAt: Start}
-		s.Integration.PasswordSet = time.Time{}
+		s.Integration.PasswordSetAt = time.Time{}
 		TokenOnly(changes...)(s)
 		s.Token = &account.TokenAccess{Record: s.Token.Record}
 	}

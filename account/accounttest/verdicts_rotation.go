@@ -131,19 +131,19 @@ var rotationVerdicts = map[string]VerdictCase{
 func InPhase(phase account.RotationPhase) Change {
 	return func(s *account.Snapshot) {
 		s.Integration.Rotation.Method, s.Integration.Rotation.Phase = account.MethodDirectory, phase
-		s.Integration.Rotation.Begun = Start.Add(time.Hour)
+		s.Integration.Rotation.BeganAt = Start.Add(time.Hour)
 	}
 }
 
 // justSent adds a rotation that began an hour after Start and whose request has not been answered yet.
 func justSent(s *account.Snapshot) {
 	InPhase(account.PhaseSent)(s)
-	s.Integration.Rotation.SendDeadline = s.Integration.Rotation.Begun.Add(account.SetTimeout)
+	s.Integration.Rotation.SendDeadline = s.Integration.Rotation.BeganAt.Add(account.SetTimeout)
 }
 
 // RotatesMonthly gives the integration a rotation period of 30 days and a method to set its password.
 func RotatesMonthly(s *account.Snapshot) {
-	s.Integration.Rotation.Method, s.Integration.Rotation.AnyPasswordWorked = account.MethodDirectory, true
+	s.Integration.Rotation.Method, s.Integration.Rotation.AnyPasswordEverWorked = account.MethodDirectory, true
 	s.Integration.CredentialStoredAt, s.Policy.RotationPeriod = Start, 30*account.Day
 }
 

@@ -36,7 +36,7 @@ var verdictsOnTokens = map[string]VerdictCase{
 		"signer_trouble", "confirmed",
 	},
 	"the signer does not permit the user": {
-		[]Change{TokenOnly(func(t *account.TokenAccess) { t.NotServedErr = errors.New("no") })},
+		[]Change{TokenOnly(func(t *account.TokenAccess) { t.SignerAllowlistErr = errors.New("no") })},
 		account.Day,
 		"rejected", "critical", "not_signed", "confirmed",
 	},
@@ -83,7 +83,7 @@ var verdictsOnTokens = map[string]VerdictCase{
 	"the certificate has ended": {[]Change{TokenOnly()}, 365 * account.Day, "expired", "critical", "certificate_expired", "confirmed"},
 	"the signer does not allow the standby": {
 		[]Change{
-			WithToken(func(t *account.TokenAccess) { t.StandbyNotServedErr = account.ErrUserNotSigned }),
+			WithToken(func(t *account.TokenAccess) { t.StandbySignerAllowlistErr = account.ErrUserNotSigned }),
 		},
 		account.Day, "ok", "warning", "configuration_trouble", "confirmed",
 	},

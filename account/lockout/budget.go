@@ -28,7 +28,7 @@ func (l Ledger) BudgetSpentByUnanswered(limits Limits, now time.Time) bool {
 	}
 
 	byEngine := l.EngineBudgetSpent(limits) && l.RefusedLogins() < limits.LoginFailureBudget
-	withReaders := l.AtMaxWithReaderFailures() && l.RefusedLogins() == 0
+	withReaders := l.ReaderFailuresExhaustBudget() && l.RefusedLogins() == 0
 	return byEngine || withReaders
 }
 

@@ -9,9 +9,9 @@ type Decision struct {
 	ChargeTo           Initiator // whose budget the login uses
 	PingFirst          bool      // send a request without the password first
 	PasswordReplacedAt time.Time // for DenyPasswordReplaced, when the password was replaced
-	// IncludesReaderFailures is set for DenyRefusedInARow if the limit is reached only with the failed logins that applications have
+	// DeniedForReaderFailures is set for DenyRefusedInARow if the limit is reached only with the failed logins that applications have
 	// reported. In that case a release is denied, but an operator's other logins are not.
-	IncludesReaderFailures bool
+	DeniedForReaderFailures bool
 }
 
 // Denial is the reason why the guard allows no login now.

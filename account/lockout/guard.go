@@ -15,7 +15,7 @@ func Allow(l Ledger, limits Limits, by Initiator, now time.Time) Decision {
 
 	byOperator := by == ByOperator || by == ByRelease
 	if spent := l.ConsecutiveFailuresAtMax(); spent || (by == ByRelease && l.ReaderFailuresRiskLock()) {
-		denied := Decision{Denial: DenyRefusedInARow, IncludesReaderFailures: !spent}
+		denied := Decision{Denial: DenyRefusedInARow, DeniedForReaderFailures: !spent}
 		// Tell operators when their budget allows a login again. Resetting the failure count does not refill that budget.
 		if byOperator {
 			denied.Until = l.allowOperator(limits, now).Until

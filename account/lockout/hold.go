@@ -67,7 +67,7 @@ func (l Ledger) holdWithoutEarlyRetry(limits Limits, now time.Time) (end time.Ti
 	case start.Before(l.UnlockDelayEnds(limits)):
 		// The refusal came before an unlock, or so soon after one that Oracle's API may still have treated the account as locked.
 		return time.Time{}, false
-	case limits.HoldPeriod == 0, l.AtMaxWithReaderFailures():
+	case limits.HoldPeriod == 0, l.ReaderFailuresExhaustBudget():
 		return time.Time{}, true
 	}
 
@@ -121,9 +121,9 @@ func (l Ledger) OutageRetryAt() time.Time {
 	return l.holdStart().Add(outageDelay)
 }
 
-// WithHoldScopedTo returns a copy of the ledger in which other entries' logins cannot start a hold for the integration or directory with
+// WithHoldScopedToEntry returns a copy of the ledger in which other entries' logins cannot start a hold for the integration or directory with
 // this ID. Several entries can share an Oracle user, and one entry's wrong password must not put the others on hold.
-func (l Ledger) WithHoldScopedTo(id string) Ledger {
+func (l Ledger) WithHoldScopedToEntry(id string) Ledger {
 	l.Charges = slices.Clone(l.Charges)
 	for i, c := range l.Charges {
 		if c.Subject != (Subject{}) && c.Subject.IntegrationID != id {

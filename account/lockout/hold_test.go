@@ -59,7 +59,7 @@ func TestRefusalHoldsOnlyItsOwnEntry(t *testing.T) {
 	refused.Subject = lockout.Subject{IntegrationID: "gl"}
 	l := accounttest.Spent(refused)
 	for id, want := range map[string]bool{"gl": true, "ap": false} {
-		if got := lockout.HoldOf(l.WithHoldScopedTo(id), defaultLimits, accounttest.Start).Held; got != want {
+		if got := lockout.HoldOf(l.WithHoldScopedToEntry(id), defaultLimits, accounttest.Start).Held; got != want {
 			t.Errorf("%s: held is %t, want %t", id, got, want)
 		}
 	}

@@ -19,8 +19,8 @@ type Observation struct {
 	IntegrationID     string            `json:"integration_id,omitempty"`
 	CredentialVersion int               `json:"credential_version,omitempty"`
 	Status            oracle.UserStatus `json:"view"`
-	// UsesPreviousRules is set if the password policy could not be read, so that Status.Rules comes from an earlier report.
-	UsesPreviousRules bool `json:"rules_kept,omitempty"`
+	// RulesFromEarlierLookup is set if the password policy could not be read, so that Status.Rules comes from an earlier report.
+	RulesFromEarlierLookup bool `json:"rules_kept,omitempty"`
 
 	lockExpired bool // the directory showed a lock, which Ledger.AsOf has cleared from Status; not stored
 }
@@ -43,7 +43,7 @@ func (l Ledger) WithObservation(report Observation, limits Limits, now time.Time
 	// If the password policy could not be read this time, its last known rules still apply.
 	if report.Status.Rules == (oracle.PasswordAndLockRules{}) && l.Observation != nil {
 		report.Status.Rules = l.Observation.Status.Rules
-		report.UsesPreviousRules = report.Status.Rules != oracle.PasswordAndLockRules{}
+		report.RulesFromEarlierLookup = report.Status.Rules != oracle.PasswordAndLockRules{}
 	}
 
 	report.PriorChargeCount = len(l.Charges)
@@ -195,10 +195,10 @@ func (l Ledger) observationAfterAcceptance() *Observation {
 	return &report
 }
 
-// observationAfterWrite returns the directory's report to keep after an operator has stored another password, which increases the
+// observationKeptOnWrite returns the directory's report to keep after an operator has stored another password, which increases the
 // ledger's revision. A write unlocks nothing, so a report of a locked or inactive user stays up to date, without the problems of
 // the old password. Any other report becomes outdated.
-func (l Ledger) observationAfterWrite() *Observation {
+func (l Ledger) observationKeptOnWrite() *Observation {
 	if !l.ShowsLockedOrInactive() {
 		return l.Observation
 	}

@@ -6,9 +6,9 @@ import "time"
 type ReaderReport struct {
 	Reporter
 	FailedLogins int // the logins that have failed in a row, or still wait for an answer
-	// PasswordTestRefused means that the application tested the password in place of the engine's check, and that Oracle refused it. The
+	// ReaderTestLoginRefused means that the application tested the password in place of the engine's check, and that Oracle refused it. The
 	// test used the attempt that is reserved for that check. FailedLogins includes the test.
-	PasswordTestRefused bool
+	ReaderTestLoginRefused bool
 	// LoginAcceptedAgain means that Oracle has accepted a login of the application since the failures that it reported earlier.
 	LoginAcceptedAgain bool
 }
@@ -40,7 +40,7 @@ func (l Ledger) WithReaderReport(r ReaderReport, credential Subject, chargeID st
 	// If Oracle refused the application's test of the password, charge the test to the engine's budget. Otherwise the engine's own check
 	// could be the login that locks the account.
 	failures := r.FailedLogins
-	if r.PasswordTestRefused && len(l.Charges) < maxChargesByReports {
+	if r.ReaderTestLoginRefused && len(l.Charges) < maxChargesByReports {
 		test := Charge{ID: chargeID, Subject: credential, By: ByEngine, SendDeadline: now, Reporter: &r.Reporter}
 		l = l.AfterFailedLogin(test, ChargeRefused, now)
 		failures-- // the new charge counts the refused test, so do not count it twice
@@ -56,9 +56,9 @@ func (l Ledger) WithReaderReport(r ReaderReport, credential Subject, chargeID st
 	return l, changed
 }
 
-// AtMaxWithReaderFailures reports whether the failed logins that applications reported leave no room for another check by the engine.
+// ReaderFailuresExhaustBudget reports whether the failed logins that applications reported leave no room for another check by the engine.
 // The reports are not needed once the directory has counted a refusal.
-func (l Ledger) AtMaxWithReaderFailures() bool {
+func (l Ledger) ReaderFailuresExhaustBudget() bool {
 	if l.ReaderFailures <= 0 || l.DirectoryCountedRefusal {
 		return false
 	}
@@ -82,5 +82,5 @@ func (l Ledger) UnlockClearedReaderFailure(failedAt time.Time) bool {
 // release has followed. Not even a rotation may log in then. At exactly MaxInARow, a rotation may still log in once to verify its new
 // password.
 func (l Ledger) overMaxWithReaderFailures() bool {
-	return l.AtMaxWithReaderFailures() && l.UnblockedAt.IsZero() && l.ReaderFailures+len(l.Charges) > MaxInARow
+	return l.ReaderFailuresExhaustBudget() && l.UnblockedAt.IsZero() && l.ReaderFailures+len(l.Charges) > MaxInARow
 }

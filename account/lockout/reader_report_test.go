@@ -11,7 +11,7 @@ import (
 func TestWithReaderReport(t *testing.T) {
 	t.Parallel()
 	two := lockout.Ledger{ReaderFailures: 2}
-	test := lockout.ReaderReport{FailedLogins: 3, PasswordTestRefused: true}
+	test := lockout.ReaderReport{FailedLogins: 3, ReaderTestLoginRefused: true}
 
 	for name, tt := range map[string]struct {
 		before   lockout.Ledger

@@ -66,7 +66,7 @@ func (l Ledger) AfterPasswordWrite(fingerprint Fingerprint, limits Limits, now t
 	l.WroteRejectedPassword = rejected
 	l.ReplacedPasswords = withoutReplaced(l.ReplacedPasswords, fingerprint) // an operator may deliberately restore a replaced password
 
-	l.Observation = l.observationAfterWrite()
+	l.Observation = l.observationKeptOnWrite()
 	l.Revision++
 	return l
 }

@@ -16,7 +16,7 @@ func AllowToken(l Ledger, now time.Time) Decision {
 		return Decision{Denial: DenyInFlight, Until: l.InFlightUntil(now)}
 	case l.ObservedDenial() == DenyLastAttempt:
 		return Decision{Denial: DenyLastAttempt}
-	case l.chargesSinceToken() >= MaxInARow && !l.farFromLock():
+	case l.chargesSinceAcceptedToken() >= MaxInARow && !l.farFromLock():
 		return Decision{Denial: DenyRefusedInARow}
 	}
 	return Decision{ChargeTo: ByEngine}
@@ -24,16 +24,16 @@ func AllowToken(l Ledger, now time.Time) Decision {
 
 // TokenNeedsLookup reports whether the account may be so close to a lock that the directory must be asked before sending a token.
 func (l Ledger) TokenNeedsLookup() bool {
-	return l.ObservedDenial() == DenyLastAttempt || l.chargesSinceToken() >= MaxInARow
+	return l.ObservedDenial() == DenyLastAttempt || l.chargesSinceAcceptedToken() >= MaxInARow
 }
 
 // NextFailureStopsTokens reports whether one more failed login would reach MaxInARow, and no directory shows attempts to spare.
 func (l Ledger) NextFailureStopsTokens() bool {
-	return l.chargesSinceToken()+1 >= MaxInARow && !l.farFromLock()
+	return l.chargesSinceAcceptedToken()+1 >= MaxInARow && !l.farFromLock()
 }
 
-// chargesSinceToken counts refused or unanswered logins and tokens since the pod last accepted a token or the last lock ended.
-func (l Ledger) chargesSinceToken() int {
+// chargesSinceAcceptedToken counts refused or unanswered logins and tokens since the pod last accepted a token or the last lock ended.
+func (l Ledger) chargesSinceAcceptedToken() int {
 	lockEnd := l.LockEnds()
 	return l.countCharges(func(c Charge) bool { return !c.TokenAcceptedLater && !c.Time.Before(lockEnd) })
 }

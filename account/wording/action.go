@@ -100,22 +100,24 @@ func (t commandTarget) choosePassword(choice account.ReconcileAction) action {
 	return t.reconcile(otherAction, "action="+string(choice))
 }
 
-// adopt returns the action that asks for the valid password, which may be the stored one, and logs in with it.
-func (t commandTarget) adopt(fields ...string) action {
+// enterPasswordAction returns the action that asks for the valid password, which may be the stored one, and logs in with it.
+func (t commandTarget) enterPasswordAction(fields ...string) action {
 	a := t.reconcile(adoptAction, slices.Concat([]string{"action=adopt", "password=-"}, fields)...)
 	a.command = shell.WithSecret("Password", a.command)
 	return a
 }
 
 // storeSecretAction returns the action that asks for a new secret and stores it.
-func (t commandTarget) storeSecretAction() action { return unclassifiedAction(t.storeSecretCommand()) }
+func (t commandTarget) storeSecretAction() action {
+	return unclassifiedAction(t.storePromptedSecretCommand())
+}
 
 // storeWithoutLoginAction returns the action that asks for a new secret and stores it without a login.
 func (t commandTarget) storeWithoutLoginAction() action {
-	return action{kind: storeUnverifiedAction, standby: t.standby, command: t.storeSecretCommand(skipVerifyField)}
+	return action{kind: storeUnverifiedAction, standby: t.standby, command: t.storePromptedSecretCommand(skipVerifyField)}
 }
 
-func (t commandTarget) storeSecretCommand(fields ...string) string {
+func (t commandTarget) storePromptedSecretCommand(fields ...string) string {
 	patch := t.mount.Patch(t.entryPath, slices.Concat([]string{t.secretField + "=-"}, fields)...)
 	return shell.WithSecret("New "+strings.ReplaceAll(t.secretField, "_", " "), patch)
 }

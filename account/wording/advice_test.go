@@ -64,7 +64,7 @@ func TestDisabledIntegrationWithRefusedPasswordIsNotJustEnabled(t *testing.T) {
 		s.Integration.Disabled = true
 		v := wording.Explain(s.WithMount("erp/"), accounttest.Start.Add(tt.Age))
 		checkAdvice(t, v)
-		if s.Refusal().Refused && strings.Contains(v.RepairCommand, "integrations/gl disabled=false") {
+		if s.Refusal().StoredPasswordRefused && strings.Contains(v.RepairCommand, "integrations/gl disabled=false") {
 			t.Errorf("%s: the action is %s", name, v.RepairCommand)
 		}
 	}

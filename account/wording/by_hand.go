@@ -54,7 +54,7 @@ func (t messageInput) withManualPasswordRepair(d diagnosis, steps string, a acti
 			withFollowUpStep("Update any copies, and start them when the engine has logged in.")
 	}
 
-	d.mayBeLock = t.record.LastLoginResult == account.LoginRefused && !t.isPasswordObsolete()
+	d.mayBeLock = t.record.LastLoginResult == account.LoginRefused && !t.isPasswordExpiredOrReplaced()
 	return t.withChangePasswordCommand(d)
 }
 
@@ -99,7 +99,7 @@ func unlockWaitText(s account.Snapshot) string {
 
 // refusalUnexplained reports whether Oracle refuses the password for no known cause. It may then be refusing only Vault.
 func (t messageInput) refusalUnexplained() bool {
-	return t.record.LastLoginResult == account.LoginRefused && !t.Ledger.ShowsProblem() && !t.isPasswordObsolete() && !t.ChecksBarred()
+	return t.record.LastLoginResult == account.LoginRefused && !t.Ledger.ShowsProblem() && !t.isPasswordExpiredOrReplaced() && !t.ChecksBarred()
 }
 
 // domainShowsNoCause reports whether Oracle refuses the password although the identity domain shows no lock, no expiry and no change of the
@@ -150,8 +150,8 @@ func (t messageInput) storeCommand() action {
 	return t.target().storeSecretAction()
 }
 
-// obsoletePasswordCause returns a clause that says why no unlock or release can make the stored password work, or "" if one may.
-func (t messageInput) obsoletePasswordCause() string {
+// expiredOrReplacedCause returns a clause that says why no unlock or release can make the stored password work, or "" if one may.
+func (t messageInput) expiredOrReplacedCause() string {
 	status, _ := t.Ledger.FreshStatus()
 	switch {
 	case t.verdict.AboutTokens() || t.Integration.NoPassword || t.ChecksBarred():
@@ -169,10 +169,10 @@ func (t messageInput) obsoletePasswordCause() string {
 	return ""
 }
 
-func (t messageInput) isPasswordObsolete() bool { return t.obsoletePasswordCause() != "" }
+func (t messageInput) isPasswordExpiredOrReplaced() bool { return t.expiredOrReplacedCause() != "" }
 
-// withObsoletePasswordRepair returns d with the repair for a stored password that has expired, must be changed or was replaced in Oracle.
-func (t messageInput) withObsoletePasswordRepair(d diagnosis) diagnosis {
+// withExpiredOrReplacedRepair returns d with the repair for a stored password that has expired, must be changed or was replaced in Oracle.
+func (t messageInput) withExpiredOrReplacedRepair(d diagnosis) diagnosis {
 	switch status, _ := t.Ledger.FreshStatus(); {
 	case status.MustChange == oracle.Yes:
 		return t.withMustChangeRepair(d)
@@ -189,21 +189,21 @@ func (t messageInput) withoutFutileLogin(d diagnosis) diagnosis {
 	}
 
 	// A release logs in with the stored password, so it cannot help if that password has expired, must be changed or was replaced.
-	if ended := t.obsoletePasswordCause(); ended != "" && t.hasOwnActionOfKind(d, releaseAction) {
-		d = t.withObsoletePasswordRepair(d).withLeadingCause(sentence(ended))
+	if ended := t.expiredOrReplacedCause(); ended != "" && t.hasActionForThisAccount(d, releaseAction) {
+		d = t.withExpiredOrReplacedRepair(d).withLeadingCause(sentence(ended))
 	}
 
 	// Only a release, an adoption and a rotation are replaced, because they log in to this account. The rotation of a pair logs in to the
 	// standby instead, so it stays.
 	rotates := d.action.kind == rotateAction && t.Standby == nil
-	if !rotates && !t.hasOwnActionOfKind(d, releaseAction, releaseWithCountResetAction, adoptAction) {
+	if !rotates && !t.hasActionForThisAccount(d, releaseAction, releaseWithCountResetAction, adoptAction) {
 		return d
 	}
 
 	if rotates && t.Ledger.ShowsLockedOrInactive() {
 		return t.withStepsWhileAppsStopped(d, t.unlockStep()+"run a check, and rotate the password when the status says so", t.checkCommand())
 	}
-	if t.hasOwnActionOfKind(d, releaseWithCountResetAction) && t.Ledger.ShowsLockedOrInactive() {
+	if t.hasActionForThisAccount(d, releaseWithCountResetAction) && t.Ledger.ShowsLockedOrInactive() {
 		return t.withStepsWhileAppsStopped(d, t.unlockStep()+"and run a check, which shows the next step", t.checkCommand())
 	}
 	if until, waiting := t.Ledger.ActiveUnlockDelayEnd(t.Policy.Limits, t.now); waiting {
@@ -213,8 +213,8 @@ func (t messageInput) withoutFutileLogin(d diagnosis) diagnosis {
 	return d
 }
 
-// hasOwnActionOfKind reports whether the action of d has one of the kinds, and addresses this account and not the other one of a pair.
-func (t messageInput) hasOwnActionOfKind(d diagnosis, kinds ...actionKind) bool {
+// hasActionForThisAccount reports whether the action of d has one of the kinds, and addresses this account and not the other one of a pair.
+func (t messageInput) hasActionForThisAccount(d diagnosis, kinds ...actionKind) bool {
 	return slices.Contains(kinds, d.action.kind) && d.action.standby == t.Integration.Rotation.IsStandbyAccount
 }
 
@@ -224,9 +224,9 @@ func (t messageInput) changePasswordUnfinished() bool {
 	return t.SupportsChangePasswordCmd() && account.IsChangePause(t.Integration.PauseReason)
 }
 
-// disabled returns the diagnosis for an integration that an operator has disabled. Enabling it is the action only if applications
+// disabledInVault returns the diagnosis for an integration that an operator has disabled. Enabling it is the action only if applications
 // would get a password that worked at its last login, and nobody has begun to change it.
-func (t messageInput) disabled() diagnosis {
+func (t messageInput) disabledInVault() diagnosis {
 	const cause = "The integration is disabled in Vault"
 	const storeFirst = cause + "; store any changed password before you enable it."
 	enable := t.target().patch("disabled=false")

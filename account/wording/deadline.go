@@ -60,7 +60,7 @@ func (t messageInput) passwordLoginsEnded() diagnosis {
 		if !triesAgain && account.InUse(t.Usage.PasswordReadAt, t.now) {
 			d = t.withReleaseAlternative(d)
 		}
-		d = t.withRotationAlternative(d.note(t.onlyThisUserRepairNote()))
+		d = t.withRotationAlternative(d.note(t.isolatedRefusalRepairNote()))
 	}
 
 	if triesAgain {
@@ -89,15 +89,15 @@ func (t messageInput) withReleaseAlternative(d diagnosis) diagnosis {
 	switch {
 	case t.ReleaseNeedsCountReset(t.now):
 		release = t.withStepsWhileAppsStopped(release, resetCountClause+", and confirm that to the engine", t.target().releaseWithCountReset())
-	case t.Ledger.AtMaxWithReaderFailures():
+	case t.Ledger.ReaderFailuresExhaustBudget():
 		release.step = mayLockCause
 	}
 	return d.note(release.alternativeRepairText("To release the account"))
 }
 
-// onlyThisUserRepairNote returns the repair for the case that Oracle rejects only this user's password, while other users of the pod still
+// isolatedRefusalRepairNote returns the repair for the case that Oracle rejects only this user's password, while other users of the pod still
 // log in with theirs.
-func (t messageInput) onlyThisUserRepairNote() string {
+func (t messageInput) isolatedRefusalRepairNote() string {
 	repair := t.withManualPasswordRepair(diagnosis{}, t.unlockStep()+"and store the valid password", t.target().storeFromFileAction())
 	return "If other users still log in by password, only this one needs a repair. " + repair.alternativeRepairText("To store the password")
 }

@@ -77,7 +77,7 @@ func DenialTextFor(o account.PasswordOwner, d lockout.Decision, side account.Sid
 	case lockout.DenyRefusedInARow:
 		remedy = "; if the stored password is right, then run `" + t.releaseWithCountReset().command +
 			"`, and otherwise send count_reset=true with action=adopt"
-		if d.IncludesReaderFailures {
+		if d.DeniedForReaderFailures {
 			remedy += "; after an outage of the whole pod, that is needed for only one user, and then a plain release tests the others"
 		}
 	case lockout.DenyLastAttempt:

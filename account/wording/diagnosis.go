@@ -31,7 +31,7 @@ const (
 type diagnosis struct {
 	effect                string   // what applications notice
 	causes                []string // what is wrong, the most general first
-	requiredCauses        []string // the causes that stay in a message of any length, because they name a risk or a step
+	alwaysShownCauses     []string // the causes that stay in a message of any length, because they name a risk or a step
 	quote                 string   // Oracle's own explanation, as a quotation
 	step                  string   // what a person has to do
 	action                action   // the command that carries out or completes step
@@ -71,8 +71,8 @@ func (d diagnosis) alternativeRepairText(purpose string) string {
 	return Paragraph(d.step, d.followUpStep, offerCommandText(purpose, d.action))
 }
 
-// withChangePasswordStep returns d with the step to show if the agent's command change-password becomes the action.
-func (d diagnosis) withChangePasswordStep(step string) diagnosis {
+// withStepForChangePassword returns d with the step to show if the agent's command change-password becomes the action.
+func (d diagnosis) withStepForChangePassword(step string) diagnosis {
 	d.changePasswordStep = step
 	return d
 }
@@ -97,7 +97,7 @@ func (d diagnosis) withLeadingCause(cause string) diagnosis {
 
 // withRequiredCause returns d with a cause that stays in the message, however long that is.
 func (d diagnosis) withRequiredCause(cause string) diagnosis {
-	d.requiredCauses = append(slices.Clip(d.requiredCauses), cause)
+	d.alwaysShownCauses = append(slices.Clip(d.alwaysShownCauses), cause)
 	return d
 }
 
@@ -139,8 +139,8 @@ const unlockIncludedNote = "It also leads through an unlock."
 // withoutAgentPrefix begins the warning that has the repair for people who cannot run change-password.
 const withoutAgentPrefix = "Without the agent: "
 
-// WarningsForAgent returns the warnings of a status that concern people who have the agent.
-func WarningsForAgent(warnings []string) []string {
+// WarningsForAgentUsers returns the warnings of a status that concern people who have the agent.
+func WarningsForAgentUsers(warnings []string) []string {
 	return slices.DeleteFunc(slices.Clone(warnings), func(warning string) bool { return strings.HasPrefix(warning, withoutAgentPrefix) })
 }
 
@@ -169,7 +169,7 @@ func (d diagnosis) advice() Advice {
 	fits := func(text string) bool { return wordCount(message(text)) <= softWordLimit }
 
 	for i, cause := range nonEmptyTexts(d.causes) {
-		if i == 0 || slices.Contains(d.requiredCauses, cause) || fits(cause) {
+		if i == 0 || slices.Contains(d.alwaysShownCauses, cause) || fits(cause) {
 			causes = append(causes, cause)
 		} else {
 			warnings = append(warnings, cause)
@@ -185,7 +185,7 @@ func (d diagnosis) advice() Advice {
 
 	// A long message loses its causes, the least general first. The reason of the status still names one.
 	for i := len(causes) - 1; i >= 0 && wordCountOutsideBrackets(message()) > hardWordLimit; i-- {
-		if !slices.Contains(d.requiredCauses, causes[i]) {
+		if !slices.Contains(d.alwaysShownCauses, causes[i]) {
 			warnings = append(warnings, causes[i])
 			causes = slices.Delete(causes, i, i+1)
 		}

@@ -42,7 +42,7 @@ type DirectoryStatus struct {
 // DirectoryStatusOf returns the status of a directory.
 func DirectoryStatusOf(d account.Directory, h account.DirectoryHealth, l lockout.Ledger, p account.Policy, now time.Time) DirectoryStatus {
 	var status DirectoryStatus
-	hold := lockout.HoldOf(l.WithHoldScopedTo(d.ID), p.Limits, now)
+	hold := lockout.HoldOf(l.WithHoldScopedToEntry(d.ID), p.Limits, now)
 	status.State, status.HeldSince = h.ShownState(d, hold)
 	if h.StateOf(d) != account.DirectoryUnchecked {
 		status.LastSuccess = h.LastSuccess
@@ -78,7 +78,7 @@ func diagnoseDirectory(d account.Directory, h account.DirectoryHealth, state acc
 		}
 		return because(cause).do("The next check of an integration with this directory does it.", action{})
 	case account.DirectoryHeld, account.DirectoryRejected:
-		if d.Rotating {
+		if d.HasUnsettledRotation {
 			return directoryRotating(d)
 		}
 		return directoryRefused(d, h, hold, detail, now)
@@ -165,7 +165,7 @@ func directoryRefused(d account.Directory, h account.DirectoryHealth, hold locko
 // withDirectoryRemovalAdvice returns diagnosed with the repair for a pod without password logins, if the directory's
 // own logins may fail for that reason.
 func withDirectoryRemovalAdvice(diagnosed diagnosis, d account.Directory, state account.DirectoryState) diagnosis {
-	loginsFail := (state == account.DirectoryHeld || state == account.DirectoryRejected) && !d.Rotating
+	loginsFail := (state == account.DirectoryHeld || state == account.DirectoryRejected) && !d.HasUnsettledRotation
 	if loginsFail && d.Kind == oracle.FusionDirectory && d.PasswordsMayHaveEnded {
 		diagnosed.passwordLoginsEndedStep = "If Oracle has ended password logins, remove this directory from its integrations, and delete it."
 		return diagnosed.note("A directory of the type identity_domain needs no password.")
@@ -176,11 +176,11 @@ func withDirectoryRemovalAdvice(diagnosed diagnosis, d account.Directory, state 
 // withDirectoryCountReset returns diagnosed with the repair for a directory whose last lockout.MaxInARow logins have failed.
 func withDirectoryCountReset(diagnosed diagnosis, d account.Directory, h account.DirectoryHealth) diagnosis {
 	release := directoryTarget(d).releaseWithCountReset()
-	passwordMayBeWrong := d.Kind == oracle.FusionDirectory && h.StateOf(d) == account.DirectoryRejected && !d.Rotating
+	passwordMayBeWrong := d.Kind == oracle.FusionDirectory && h.StateOf(d) == account.DirectoryRejected && !d.HasUnsettledRotation
 	if !passwordMayBeWrong {
 		return diagnosed.do(countResetStep, release)
 	}
 
-	return diagnosed.do(sentence(resetCountClause+", then enter that password"), directoryTarget(d).adopt(countResetField)).
+	return diagnosed.do(sentence(resetCountClause+", then enter that password"), directoryTarget(d).enterPasswordAction(countResetField)).
 		note(offerCommandText("If the stored password is right after all", release))
 }

@@ -29,7 +29,7 @@ func Explain(s account.Snapshot, now time.Time) ExplainedVerdict {
 func ExplainToken(s account.Snapshot, now time.Time) ExplainedVerdict {
 	v := account.TokenVerdict(s, now)
 	t := inputFor(s, v, now)
-	effect := cmp.Or(inconclusiveCheckText(t.Snapshot, t.record, v), t.effect())
+	effect := cmp.Or(inconclusiveCheckText(t.Snapshot, t.record, v), t.impactText())
 	return ExplainedVerdict{v, t.diagnoseReason().withEffect(effect).advice()}
 }
 
@@ -67,7 +67,7 @@ func (t messageInput) diagnoseWithSafeRepair() diagnosis {
 // diagnose returns the complete diagnosis of an integration: the repair for the verdict's reason, the effect on applications, and notes
 // about other problems.
 func (t messageInput) diagnose() diagnosis {
-	d := t.withStaleStatusCaveats(t.diagnoseWithSafeRepair().withEffect(t.effect()))
+	d := t.withStaleStatusCaveats(t.diagnoseWithSafeRepair().withEffect(t.impactText()))
 	d.otherWarnings = t.otherWarnings()
 	return t.withDirectoryProblemNote(d.note(t.standbyExpiryNote(), t.migrationNoteIfTokensWork())).
 		note(t.releaseWholePodAdvice(), t.outrankedProblemNote()).
@@ -76,7 +76,7 @@ func (t messageInput) diagnose() diagnosis {
 
 // outrankedProblemNote returns the cause of a problem with a module or the host, if the verdict shows an expiry or an imminent lock instead.
 func (t messageInput) outrankedProblemNote() string {
-	other, found := t.HiddenAccessWarning(t.verdict, t.record, t.now)
+	other, found := t.HiddenModuleOrHostWarning(t.verdict, t.record, t.now)
 	if !found {
 		return ""
 	}
@@ -110,13 +110,13 @@ func (t messageInput) withNearLockoutRepair(d diagnosis) diagnosis {
 	switch {
 	case t.Integration.NoPassword || t.verdict.State == account.StatePaused || t.verdict.Reason == account.ReasonDisabledInVault:
 	case t.Integration.Directory != "" && t.Ledger.AtLastAttempt(t.now):
-		return t.withLastAttemptRepair(d).caution(lastAttemptCause).note("If the directory is wrong, remove it from the integration.")
+		return t.withOneAttemptLeftRepair(d).caution(lastAttemptCause).note("If the directory is wrong, remove it from the integration.")
 	case t.PasswordLoginsEnded():
 	case lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByOperator, t.now).Denial == lockout.DenyRefusedInARow:
 		return t.withCountResetRepair(d)
-	case t.hasOwnActionOfKind(d, releaseAction) && t.ReleaseNeedsCountReset(t.now):
+	case t.hasActionForThisAccount(d, releaseAction) && t.ReleaseNeedsCountReset(t.now):
 		return t.withCountResetRepair(d)
-	case !t.Ledger.AtMaxWithReaderFailures() || t.Ledger.AnyPending():
+	case !t.Ledger.ReaderFailuresExhaustBudget() || t.Ledger.AnyPending():
 	case d.changePasswordCommand != "":
 		// The manual steps move to a warning of their own, so they must mention the risk too.
 		d.step = Paragraph(d.step, mayLockCause)
@@ -132,10 +132,10 @@ func (t messageInput) withNearLockoutRepair(d diagnosis) diagnosis {
 // or was replaced.
 const renewAndReset = "set a password in Fusion if necessary, " + resetCountClause + ", and store it"
 
-// withLastAttemptRepair returns d with the repair for an account whose directory shows one attempt left.
-func (t messageInput) withLastAttemptRepair(d diagnosis) diagnosis {
+// withOneAttemptLeftRepair returns d with the repair for an account whose directory shows one attempt left.
+func (t messageInput) withOneAttemptLeftRepair(d diagnosis) diagnosis {
 	switch {
-	case !t.isPasswordObsolete():
+	case !t.isPasswordExpiredOrReplaced():
 		return t.withStepsWhileAppsStopped(d, resetCountClause+", and run a check", t.checkCommand())
 	case d.action.kind == rotateAction:
 		return t.withStepsWhileAppsStopped(d, resetCountClause+", and run a check, which shows the next step", t.checkCommand())
@@ -146,11 +146,11 @@ func (t messageInput) withLastAttemptRepair(d diagnosis) diagnosis {
 // withCountResetRepair returns d with the repair for an account whose last lockout.MaxInARow logins have failed.
 func (t messageInput) withCountResetRepair(d diagnosis) diagnosis {
 	switch {
-	case t.isPasswordObsolete():
-		return t.withManualPasswordRepair(d, renewAndReset, t.target().adopt(countResetField)).caution(mayLockCause)
+	case t.isPasswordExpiredOrReplaced():
+		return t.withManualPasswordRepair(d, renewAndReset, t.target().enterPasswordAction(countResetField)).caution(mayLockCause)
 	case t.record.LastLoginResult == account.LoginRefused && (!t.ApplicationsFollowRotations() || t.changePasswordReplacesRelease()) &&
 		!t.verdict.AboutTokens() && !t.firstTokenNeedsCountReset():
-		d = t.withRefusedReleaseCaveat(t.withManualPasswordRepair(d, resetCountClause+", and "+enterValid, t.target().adopt(countResetField))).
+		d = t.withOnlyVaultRefusedCaveat(t.withManualPasswordRepair(d, resetCountClause+", and "+enterValid, t.target().enterPasswordAction(countResetField))).
 			caution(mayLockCause)
 		// The stored password may be right although no person knows it, so offer a command that does not ask for it.
 		if t.ApplicationsFollowRotations() {
@@ -194,7 +194,7 @@ func (t messageInput) neverChecked() diagnosis {
 
 	d := because("This password has not been verified yet.")
 	status, _ := t.Ledger.FreshStatus()
-	storedOnceWorked := t.Integration.Rotation.StoredPasswordWorked
+	storedOnceWorked := t.Integration.Rotation.StoredPasswordEverWorked
 	if t.Ledger.PasswordDateChanged(status) && storedOnceWorked {
 		d = because(fmt.Sprintf("The directory shows that a password was set on %s, and the stored one has not been verified since.",
 			clock.Stamp(status.PasswordSetAt)))
@@ -225,8 +225,8 @@ func (t messageInput) loginRejectedClause() string {
 	return "Oracle rejects the login of " + t.Integration.Username
 }
 
-// refused returns the diagnosis for a 401 that nothing explains.
-func (t messageInput) refused() diagnosis {
+// unexplainedRefusal returns the diagnosis for a 401 that nothing explains.
+func (t messageInput) unexplainedRefusal() diagnosis {
 	if r := t.Integration.Rotation; r.Phase == account.PhaseSent && !r.Pair && t.now.Before(r.SendDeadline) {
 		// The directory may already describe the new password, so it does not explain the refusal.
 		return because(t.loginRejectedClause()+".").do("A rotation is replacing that password, so wait for its result.", action{})
@@ -263,8 +263,8 @@ const storageCause = "Vault's storage refuses the engine's writes, so it can nei
 // unlocked returns the diagnosis for the delay after an unlock: how the engine learned of the unlock, and when it logs in next.
 func (t messageInput) unlocked() diagnosis {
 	d := because(t.unlockDelayCause())
-	if ended := t.obsoletePasswordCause(); ended != "" {
-		return t.withObsoletePasswordRepair(d.withLeadingCause(sentence(ended))).note(t.tryKnownPasswordsNote(false))
+	if ended := t.expiredOrReplacedCause(); ended != "" {
+		return t.withExpiredOrReplacedRepair(d.withLeadingCause(sentence(ended))).note(t.tryKnownPasswordsNote(false))
 	}
 
 	until, waiting := t.Ledger.ActiveUnlockDelayEnd(t.Policy.Limits, t.now)
@@ -276,7 +276,7 @@ func (t messageInput) unlocked() diagnosis {
 
 	d = t.withAdviceIfReleaseFailed(d)
 	if waiting && !t.Ledger.RefusedSince(t.Ledger.UnblockedAt) {
-		d = d.note(t.earlyReleaseNote())
+		d = d.note(t.earlyReleaseOfferText())
 	}
 	return t.withRotationAlternative(
 		d.note(offerCommandText("If you know that the stored password is wrong", t.target().storeFromFileAction()), t.tryKnownPasswordsNote(false)))
@@ -338,6 +338,6 @@ func (t messageInput) unlockDelayCause() string {
 	return fmt.Sprintf("The hold on %s was released.", user)
 }
 
-func (t messageInput) earlyReleaseNote() string {
+func (t messageInput) earlyReleaseOfferText() string {
 	return offerCommandText("If you know that your pod accepts logins right after an unlock", t.target().release())
 }

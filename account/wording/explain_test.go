@@ -446,7 +446,7 @@ func TestRotationMessages(t *testing.T) {
 // The message says whether an operator or the engine renews the password.
 func TestExpiringPasswordMessages(t *testing.T) {
 	t.Parallel()
-	way := withRotation(func(r *account.RotationStatus) { r.Method, r.AnyPasswordWorked = account.MethodDirectory, true })
+	way := withRotation(func(r *account.RotationStatus) { r.Method, r.AnyPasswordEverWorked = account.MethodDirectory, true })
 	monthly := func(s *account.Snapshot) {
 		accounttest.RotatesMonthly(s)
 		s.Integration.CredentialStoredAt = accounttest.Start.Add(55 * account.Day)
@@ -554,7 +554,7 @@ func TestUnverifiedRotationPromisesNoLoginThatTheGuardDenies(t *testing.T) {
 	stopped := func(s *account.Snapshot) {
 		s.Ledger = accounttest.Spent(accounttest.EngineUnanswered)
 		s.Ledger.ReaderFailures = 3
-		s.Integration.Rotation = account.RotationStatus{Phase: account.PhaseUnverified, NewPasswordServed: true, Begun: accounttest.Start}
+		s.Integration.Rotation = account.RotationStatus{Phase: account.PhaseUnverified, NewPasswordServed: true, BeganAt: accounttest.Start}
 	}
 	checkMessages(t, map[string]messageCase{
 		"a fusion directory": {[]accounttest.Change{accounttest.WithDirectory, stopped}, []string{"action=release>"}, "The engine logs in"},

@@ -98,19 +98,19 @@ func (t messageInput) moduleMissing() diagnosis {
 }
 
 func (t messageInput) moduleError() diagnosis {
-	return because(failedModules(t.record.Modules)+".").do(sentence(moduleErrorAdvice), t.checkCommand())
+	return because(failedModulesText(t.record.Modules)+".").do(sentence(moduleErrorAdvice), t.checkCommand())
 }
 
 // moduleErrorAdvice is the next step for a module that gave no usable answer.
 const moduleErrorAdvice = "the next check tries again; if the resource keeps failing, set probes to another one"
 
-// failedModules describes the modules that gave no usable answer.
-func failedModules(findings []oracle.Finding) string {
+// failedModulesText describes the modules that gave no usable answer.
+func failedModulesText(findings []oracle.Finding) string {
 	var failed []string
 	for _, f := range findings {
 		if f.Result == oracle.ModuleInError {
 			cause := oracle.SurveyResult{Cause: oracle.Answer{HTTPStatus: f.HTTPStatus, Detail: f.Detail}, CauseProbe: f.Probe}
-			failed = append(failed, fmt.Sprintf("%s gave no usable response (%s)", moduleName(f.Module), account.CauseText(cause)))
+			failed = append(failed, fmt.Sprintf("%s gave no usable response (%s)", moduleName(f.Module), account.SurveyFailureText(cause)))
 		}
 	}
 	return strings.Join(failed, ", and ")
@@ -118,7 +118,7 @@ func failedModules(findings []oracle.Finding) string {
 
 // ModuleErrorsAdvice describes the modules that gave no usable answer, followed by the next step. It returns "" if there are none.
 func ModuleErrorsAdvice(findings []oracle.Finding) string {
-	if failed := failedModules(findings); failed != "" {
+	if failed := failedModulesText(findings); failed != "" {
 		return failed + ": " + moduleErrorAdvice
 	}
 	return ""

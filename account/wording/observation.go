@@ -19,8 +19,8 @@ func (t messageInput) locked() diagnosis {
 	if !lockout.LockedByLogins(status) {
 		return t.diagnoseLockedOrInactive(lock, "find out why it was locked, unlock the user")
 	}
-	if ended := t.obsoletePasswordCause(); ended != "" {
-		return t.withObsoletePasswordRepair(because(lock + ", probably because " + ended + "."))
+	if ended := t.expiredOrReplacedCause(); ended != "" {
+		return t.withExpiredOrReplacedRepair(because(lock + ", probably because " + ended + "."))
 	}
 
 	var ending string
@@ -46,8 +46,8 @@ func (t messageInput) inactive() diagnosis {
 // diagnoseLockedOrInactive returns the diagnosis for a user whom the directory shows as locked or inactive. The steps say how to unlock or
 // activate the user in Oracle. The action is a check, which queries the directory, and sends no login before unlock_delay is over.
 func (t messageInput) diagnoseLockedOrInactive(problem, steps string) diagnosis {
-	if ended := t.obsoletePasswordCause(); ended != "" {
-		return t.withObsoletePasswordRepair(because(problem + ", and " + ended + "."))
+	if ended := t.expiredOrReplacedCause(); ended != "" {
+		return t.withExpiredOrReplacedRepair(because(problem + ", and " + ended + "."))
 	}
 
 	d := because(problem + ".")
@@ -60,7 +60,7 @@ func (t messageInput) diagnoseLockedOrInactive(problem, steps string) diagnosis 
 	} else {
 		steps += ", and run a check"
 	}
-	return t.withStepsWhileAppsStopped(d, steps, t.checkCommand()).note(t.earlyReleaseNote())
+	return t.withStepsWhileAppsStopped(d, steps, t.checkCommand()).note(t.earlyReleaseOfferText())
 }
 
 func (t messageInput) mustChange() diagnosis {
@@ -88,10 +88,10 @@ const usernameAdvice = "write username as Fusion spells it, with replace_user=tr
 // noSuchUser returns the diagnosis for a user that the directory does not know. If the user has logged in before, the name cannot be
 // misspelt, so the user was deleted or renamed.
 func (t messageInput) noSuchUser() diagnosis {
-	if i := t.Integration; i.Rotation.AnyPasswordWorked && t.record.LastLoginResult == account.LoginRefused {
+	if i := t.Integration; i.Rotation.AnyPasswordEverWorked && t.record.LastLoginResult == account.LoginRefused {
 		d := because(fmt.Sprintf("The directory %s does not know the user %s, which was probably deleted, or else renamed.", i.Directory, i.Username))
-		return t.withManualPasswordRepair(d, "create the user again in Fusion with its roles, and store its password", t.target().adopt()).
-			withChangePasswordStep(repairStep + " When it says to set the password, create the user again, with its roles.").
+		return t.withManualPasswordRepair(d, "create the user again in Fusion with its roles, and store its password", t.target().enterPasswordAction()).
+			withStepForChangePassword(repairStep + " When it says to set the password, create the user again, with its roles.").
 			note("If the user was renamed, " + usernameAdvice + ".")
 	}
 
@@ -108,7 +108,7 @@ func (t messageInput) setBySomebodyElse() diagnosis {
 
 func (t messageInput) wrongPassword() diagnosis {
 	if t.PasswordLoginsMayHaveEnded(t.now) {
-		return t.refused()
+		return t.unexplainedRefusal()
 	}
 
 	d := because(t.loginRejectedClause() + ", and the directory shows no other problem, so the password is probably wrong.")
@@ -145,11 +145,11 @@ func (t messageInput) withDirectoryProblemNote(d diagnosis) diagnosis {
 
 	status, fresh := t.Ledger.FreshStatus()
 	switch {
-	case t.Integration.NotServedErr != nil && t.verdict.Reason == account.ReasonConfigurationTrouble:
+	case t.Integration.DirectoryAllowlistErr != nil && t.verdict.Reason == account.ReasonConfigurationTrouble:
 		// The causes of d already say that the directory excludes the account.
 		return d
-	case t.Integration.NotServedErr != nil:
-		return d.note(excludedAccountText(t.Snapshot))
+	case t.Integration.DirectoryAllowlistErr != nil:
+		return d.note(excludedByDirectoryText(t.Snapshot))
 	case t.Integration.DirectoryState == account.DirectoryRejected:
 		d = d.note(fmt.Sprintf("Oracle rejects the login of the directory %s.", directory))
 	case t.record.DirectoryAnswerMissing && t.Integration.DirectoryState == account.DirectoryForbidden:

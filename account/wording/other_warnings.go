@@ -52,7 +52,7 @@ func (t messageInput) shortWarningText() string {
 	case account.ReasonTokenTrouble:
 		return "Tokens fail"
 	case account.ReasonConfigurationTrouble:
-		if len(t.RuleViolationMessages) == 0 && t.DirectoryPassword.InWarningPeriod(t.now) {
+		if len(t.EntryValidationMessages) == 0 && t.DirectoryPasswordExpiry.InWarningPeriod(t.now) {
 			return "The directory's password expires soon"
 		}
 		return "The configuration has a problem"

@@ -22,7 +22,7 @@ func TestMessageNamesEveryWarningOfThePassword(t *testing.T) {
 	rotatesInTime := func(s *account.Snapshot) {
 		s.Policy.RotateBeforeExpiry = 2 * account.Day
 		s.Integration.CredentialStoredAt = accounttest.Start
-		s.Integration.Rotation = account.RotationStatus{Method: account.MethodSelf, AnyPasswordWorked: true}
+		s.Integration.Rotation = account.RotationStatus{Method: account.MethodSelf, AnyPasswordEverWorked: true}
 	}
 	paused := func(s *account.Snapshot) {
 		s.Integration.PausedUntil = now.Add(account.Day)
@@ -77,7 +77,7 @@ func TestEarlierOfTwoProblemsIsShownAndNamesLaterWarning(t *testing.T) {
 		}},
 		{"standby_trouble", accounttest.BesideStandby(accounttest.WithLogin(account.LoginRefused))},
 		{"token_trouble", tokens(time.Time{}, refuse)},
-		{"configuration_trouble", func(s *account.Snapshot) { s.RuleViolationMessages = []string{"A rule is broken."} }},
+		{"configuration_trouble", func(s *account.Snapshot) { s.EntryValidationMessages = []string{"A rule is broken."} }},
 		{"rotation_unconfirmed", func(s *account.Snapshot) {
 			s.Integration.Rotation.Phase, s.Integration.Rotation.SendDeadline = account.PhaseSent, now
 		}},
@@ -110,7 +110,7 @@ func TestEarlierOfTwoProblemsIsShownAndNamesLaterWarning(t *testing.T) {
 func TestMessageNamesTheProblemThatGaveWay(t *testing.T) {
 	t.Parallel()
 	missing := accounttest.WithModules(oracle.Accessible, oracle.Missing)
-	expired := func(s *account.Snapshot) { s.Integration.PasswordSet = accounttest.Start.Add(-90 * account.Day) }
+	expired := func(s *account.Snapshot) { s.Integration.PasswordSetAt = accounttest.Start.Add(-90 * account.Day) }
 	notAllowed := func(s *account.Snapshot) { s.HostAllowed = false }
 	checkMessages(t, map[string]messageCase{
 		"an expiry and a module":     {[]accounttest.Change{expired, missing}, []string{"API_GL expired on", "AP (Payables)"}, ""},

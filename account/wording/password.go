@@ -30,7 +30,7 @@ import (
 // setting it, the old password must still work.
 func (t messageInput) canRotate() bool {
 	r := t.Integration.Rotation
-	if t.NewPasswordLikelyRefused(t.now) && r.Phase != account.PhaseUnverified { // a rotation that has begun must still be finished
+	if t.AnyPasswordLikelyRefused(t.now) && r.Phase != account.PhaseUnverified { // a rotation that has begun must still be finished
 		return false
 	}
 	return t.Integration.Rotatable() && (r.Method == account.MethodDirectory || t.EffectiveRecord().LastLoginResult == account.LoginAccepted)
@@ -99,16 +99,16 @@ func (t messageInput) storeManualPasswordNote() string {
 	return offerCommandText("To store a password that was set by hand", t.target().storeFromFileAction())
 }
 
-// withNewPasswordRepair returns d with the way to replace a password that expires or has expired. The given step is used only if the repair
+// withReplacePasswordRepair returns d with the way to replace a password that expires or has expired. The given step is used only if the repair
 // is a rotation that applications follow.
-func (t messageInput) withNewPasswordRepair(d diagnosis, step string) diagnosis {
+func (t messageInput) withReplacePasswordRepair(d diagnosis, step string) diagnosis {
 	switch r := t.Integration.Rotation; {
 	case t.prefersRotation():
 		return t.withRotationRepair(d, step).note(t.storeManualPasswordNote())
 	case r.Pair && t.canRotate() && r.Error != account.PolicyRefused:
 		return t.withRotationRepair(d, pairRotationWithCopiesStep(t.pairUsers())).note(t.storeManualPasswordNote())
 	case t.record.LastLoginResult == account.LoginAccepted && !t.Ledger.ShowsProblem():
-		return t.withRotationAlternative(t.withManualChangeBeforeExpiry(d).withChangePasswordStep(expiryStep))
+		return t.withRotationAlternative(t.withManualChangeBeforeExpiry(d).withStepForChangePassword(expiryStep))
 	}
 	return t.withRotationAlternative(t.withManualPasswordRepair(d, t.unlockStep()+setAndStore, t.storeCommand()))
 }
@@ -129,7 +129,7 @@ func pairRotationWithCopiesStep(current, standby string) string {
 
 // withExpiredPasswordRepair returns d with the way to replace a password that has expired.
 func (t messageInput) withExpiredPasswordRepair(d diagnosis) diagnosis {
-	return t.withNewPasswordRepair(d, "Let the engine set a new password.")
+	return t.withReplacePasswordRepair(d, "Let the engine set a new password.")
 }
 
 // withChangedElsewhereRepair returns d with the repair for a password that somebody else has replaced.
@@ -138,7 +138,7 @@ func (t messageInput) withChangedElsewhereRepair(d diagnosis) diagnosis {
 		return t.withExpiredPasswordRepair(d)
 	}
 	return t.withRotationAlternativeIf(
-		t.withManualPasswordRepair(d, t.unlockStep()+"and store the new password"+t.unknownPasswordClause(), t.storeCommand()),
+		t.withManualPasswordRepair(d, t.unlockStep()+"and store the new password"+t.ifPasswordUnknownAdvice(), t.storeCommand()),
 		ifPasswordUnknownClause)
 }
 
@@ -163,11 +163,11 @@ func (t messageInput) withUnexplainedRefusalRepair(d diagnosis) diagnosis {
 	case t.Integration.Rotation.Pair && t.prefersRotation() && !t.pairRotationMayBreakApps() && !t.directoryNeedsRepair():
 		stopped := t.withStepsWhileAppsStopped(d, first+"rotate the password", rotateCommand(t.Snapshot))
 		return t.withRotationRepair(d, Paragraph(stopped.step, stopped.followUpStep)).note(right, t.storeManualPasswordNote())
-	case !t.ApplicationsFollowRotations() || !t.Integration.Rotation.AnyPasswordWorked:
-		return t.withRotationAlternative(t.withManualPasswordRepair(d, first+enterValid, t.target().adopt()).note(right))
-	case t.changePasswordReplacesRelease(), t.changePasswordCommandHelps() && t.Ledger.AtMaxWithReaderFailures():
+	case !t.ApplicationsFollowRotations() || !t.Integration.Rotation.AnyPasswordEverWorked:
+		return t.withRotationAlternative(t.withManualPasswordRepair(d, first+enterValid, t.target().enterPasswordAction()).note(right))
+	case t.changePasswordReplacesRelease(), t.changePasswordCommandHelps() && t.Ledger.ReaderFailuresExhaustBudget():
 		// change-password can keep the stored password, so it helps even if no person knows that password.
-		return t.withRefusedReleaseCaveat(t.withEnterPasswordRepair(d, first))
+		return t.withOnlyVaultRefusedCaveat(t.withEnterPasswordRepair(d, first))
 	}
 	return t.withRotationAlternative(
 		t.withAdviceIfReleaseFailed(t.withStepsWhileAppsStopped(d, first+"release the hold", release)).note(t.storeManualPasswordNote()))
@@ -179,10 +179,10 @@ func (t messageInput) changePasswordReplacesRelease() bool {
 	return t.Ledger.ReleaseLoginRefused() && !t.Ledger.AwaitsRetryAfterUnlock(t.Policy.Limits) && t.changePasswordCommandHelps()
 }
 
-// withRefusedReleaseCaveat adapts d, a repair that asks for a password, to a managed integration whose release Oracle has rejected.
+// withOnlyVaultRefusedCaveat adapts d, a repair that asks for a password, to a managed integration whose release Oracle has rejected.
 // Oracle may be rejecting only Vault, so the steps apply only if applications fail too. The command change-password states that condition
 // itself.
-func (t messageInput) withRefusedReleaseCaveat(d diagnosis) diagnosis {
+func (t messageInput) withOnlyVaultRefusedCaveat(d diagnosis) diagnosis {
 	if !t.ApplicationsFollowRotations() || !t.changePasswordReplacesRelease() {
 		return d
 	}
@@ -191,14 +191,14 @@ func (t messageInput) withRefusedReleaseCaveat(d diagnosis) diagnosis {
 	if !t.canRotate() {
 		return d
 	}
-	return d.withChangePasswordStep(Paragraph(repairStep, unlockIncludedNote,
+	return d.withStepForChangePassword(Paragraph(repairStep, unlockIncludedNote,
 		"If applications fail too and nobody knows the password, request a rotation instead."))
 }
 
 // withEnterPasswordRepair returns d with a repair that asks for the valid password, for an account that a release might lock or has not
 // helped. The clause first begins the steps.
 func (t messageInput) withEnterPasswordRepair(d diagnosis, first string) diagnosis {
-	d = t.withManualPasswordRepair(d, first+"enter the valid password"+t.unknownPasswordClause(), t.target().adopt())
+	d = t.withManualPasswordRepair(d, first+"enter the valid password"+t.ifPasswordUnknownAdvice(), t.target().enterPasswordAction())
 	return t.withRotationAlternativeIf(d.note(offerCommandText("If the stored password is right", t.target().release())), ifPasswordUnknownClause)
 }
 
@@ -243,9 +243,9 @@ func (t messageInput) pairRotationMayBreakApps() bool {
 	return slices.ContainsFunc(t.Standby.EffectiveRecord().Modules, func(f oracle.Finding) bool { return f.Result != oracle.Accessible })
 }
 
-// unknownPasswordClause returns the end of a step that asks for a password, which says what to do if nobody knows it. It returns "" if a
+// ifPasswordUnknownAdvice returns the end of a step that asks for a password, which says what to do if nobody knows it. It returns "" if a
 // rotation is possible, because a warning then offers that.
-func (t messageInput) unknownPasswordClause() string {
+func (t messageInput) ifPasswordUnknownAdvice() string {
 	if t.canRotate() {
 		return ""
 	}
@@ -301,11 +301,11 @@ func (t messageInput) tryKnownPasswordsNote(withStored bool) string {
 }
 
 func (t messageInput) expiring() diagnosis {
-	return t.withExpiringPasswordRepair(because(expiryCause(t.Integration.Username, t.ExpiryTimeText(), t.ExpiryAndLockRules().MaxAgeUnenforced)))
+	return t.withExpiringPasswordRepair(because(passwordExpiryText(t.Integration.Username, t.ExpiryTimeText(), t.ExpiryAndLockRules().MaxAgeUnenforced)))
 }
 
-// expiryCause returns the sentence about a password that expires, or that only reaches the policy's maximum age.
-func expiryCause(user, expiry string, onlyMaxAge bool) string {
+// passwordExpiryText returns the sentence about a password that expires, or that only reaches the policy's maximum age.
+func passwordExpiryText(user, expiry string, onlyMaxAge bool) string {
 	if onlyMaxAge {
 		return fmt.Sprintf("Oracle does not expire the password of %s, but it reaches password_max_age on %s.", user, expiry)
 	}
@@ -337,7 +337,7 @@ func (t messageInput) withExpiringPasswordRepair(d diagnosis) diagnosis {
 	case timely:
 		return d.do(fmt.Sprintf("The engine rotates it at %s, so there is nothing to do.", clock.Stamp(next)), action{})
 	}
-	return t.withNewPasswordRepair(d, "Rotate it, or set rotate_before_expiry in the policy.")
+	return t.withReplacePasswordRepair(d, "Rotate it, or set rotate_before_expiry in the policy.")
 }
 
 // withFailedRotationRepair returns d with the reason why the last rotation failed, and the way to repeat it.

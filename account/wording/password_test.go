@@ -17,7 +17,7 @@ func rotatedBefore(s *account.Snapshot) { s.Integration.Rotation.LastRotatedAt =
 
 func withSetter(s *account.Snapshot) {
 	accounttest.WithDirectory(s)
-	s.Integration.Rotation.Method, s.Integration.Rotation.AnyPasswordWorked = account.MethodDirectory, true
+	s.Integration.Rotation.Method, s.Integration.Rotation.AnyPasswordEverWorked = account.MethodDirectory, true
 }
 
 func imported(s *account.Snapshot) {

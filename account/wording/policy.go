@@ -69,7 +69,7 @@ func RefusalBlocksRotationWarning(s account.Snapshot, now time.Time) string {
 	if !s.RefusalBlocksRotation(now) {
 		return ""
 	}
-	if s.NewPasswordLikelyRefused(now) {
+	if s.AnyPasswordLikelyRefused(now) {
 		return "not rotated: " + RotationFailureText(s, account.PasswordNotOwn, now)
 	}
 	return "not rotated: " + RotationNotStartedText(s.Integration, account.PasswordNotOwn) + " with `" + rotateCommand(s).command + "`"
@@ -89,7 +89,7 @@ func UnreadDomainPolicyWarning(s account.Snapshot) string {
 	case status.Rules == oracle.PasswordAndLockRules{}:
 		return unread + "password_max_age: " + advice + ", or set password_max_age in the integration's policy to Oracle's value, as in `" +
 			s.Mount.Patch("policies/POLICY", "password_max_age=90d") + "`"
-	case s.Ledger.Observation.UsesPreviousRules:
+	case s.Ledger.Observation.RulesFromEarlierLookup:
 		return unread + "the rules that were last read: " + advice
 	}
 
@@ -153,14 +153,14 @@ func ConfigurationWarnings(s account.Snapshot, now time.Time) []string {
 // configurationTrouble returns a diagnosis with a cause for each problem of the configuration that applications do not notice yet.
 func configurationTrouble(s account.Snapshot, now time.Time) diagnosis {
 	var d diagnosis
-	if !s.Integration.NoPassword && s.DirectoryPassword.InWarningPeriod(now) {
-		d = directoryExpiring(s.Mount, s.Integration.Directory, s.DirectoryPassword.Expiry, now)
+	if !s.Integration.NoPassword && s.DirectoryPasswordExpiry.InWarningPeriod(now) {
+		d = directoryExpiring(s.Mount, s.Integration.Directory, s.DirectoryPasswordExpiry.Expiry, now)
 	}
 
-	if cause := excludedAccountText(s); cause != "" {
+	if cause := excludedByDirectoryText(s); cause != "" {
 		d.causes = append(d.causes, cause)
 	}
-	for _, violation := range s.RuleViolationMessages {
+	for _, violation := range s.EntryValidationMessages {
 		if strings.Contains(violation, commandPrefix) {
 			d = d.note(s.Mount.Fill(violation))
 		} else {
@@ -168,17 +168,17 @@ func configurationTrouble(s account.Snapshot, now time.Time) diagnosis {
 		}
 	}
 
-	if s.Token != nil && s.Token.StandbyNotServedErr != nil {
-		d.causes = append(d.causes, fmt.Sprintf("After the next rotation the standby account gets no tokens, because %v.", s.Token.StandbyNotServedErr))
+	if s.Token != nil && s.Token.StandbySignerAllowlistErr != nil {
+		d.causes = append(d.causes, fmt.Sprintf("After the next rotation the standby account gets no tokens, because %v.", s.Token.StandbySignerAllowlistErr))
 	}
 	return d
 }
 
-// excludedAccountText returns a sentence if the integration's directory no longer allows one of its accounts, and otherwise "".
-func excludedAccountText(s account.Snapshot) string {
+// excludedByDirectoryText returns a sentence if the integration's directory no longer allows one of its accounts, and otherwise "".
+func excludedByDirectoryText(s account.Snapshot) string {
 	i, found := s.ExcludedByDirectory()
 	if !found {
 		return ""
 	}
-	return fmt.Sprintf("The engine does not query the directory %s for %s, and cannot set that user's password: %v.", i.Directory, i.Username, i.NotServedErr)
+	return fmt.Sprintf("The engine does not query the directory %s for %s, and cannot set that user's password: %v.", i.Directory, i.Username, i.DirectoryAllowlistErr)
 }

@@ -27,8 +27,8 @@ func Quote(explanation string) string {
 	return quotePrefix + strings.TrimSuffix(strings.ReplaceAll(explanation, `"`, "'"), ".") + `".`
 }
 
-// QuotedOracleText returns the words of the first Quote in a message, or "" if it has none.
-func QuotedOracleText(message string) string {
+// ExtractOracleQuote returns the words of the first Quote in a message, or "" if it has none.
+func ExtractOracleQuote(message string) string {
 	_, rest, _ := strings.Cut(message, quotePrefix)
 	words, _, _ := strings.Cut(rest, `"`)
 	return words
@@ -71,7 +71,7 @@ func (t messageInput) oracleRefusalQuote() string {
 	case t.verdict.Reason == account.ReasonUnverified || t.verdict.Reason == account.ReasonUnresolved:
 		// During a rotation, Oracle may have refused the new password instead of the stored one, so quote any refusal since the rotation
 		// began.
-		begun := t.Integration.Rotation.Begun
+		begun := t.Integration.Rotation.BeganAt
 		return Quote(t.AccountToRotate().Ledger.LastRefusalExplanation(func(c lockout.Charge) bool { return !c.Token && !c.Time.Before(begun) }))
 	case t.record.LastLoginResult != account.LoginRefused:
 		return ""

@@ -36,7 +36,7 @@ func TestQuotedInReturnsOnlyOraclesWords(t *testing.T) {
 	} {
 		message := wording.Paragraph(`The title is "Sign In".`, wording.Quote(words), `Run "this".`)
 
-		if got := wording.QuotedOracleText(message); got != want {
+		if got := wording.ExtractOracleQuote(message); got != want {
 			t.Errorf("QuotedOracleText(%q) = %q, want %q", message, got, want)
 		}
 	}

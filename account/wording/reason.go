@@ -15,8 +15,8 @@ const (
 	tokensEndEffect = "Applications that read tokens lose access when theirs expires."
 )
 
-// effect returns the sentence with which a message begins, or "" if nothing is wrong or no application uses the account.
-func (t messageInput) effect() string {
+// impactText returns the sentence with which a message begins, or "" if nothing is wrong or no application uses the account.
+func (t messageInput) impactText() string {
 	v := t.verdict
 	if v.Severity == account.SeverityOK || t.Integration.Rotation.IsStandbyAccount {
 		return ""
@@ -100,9 +100,9 @@ func (t messageInput) diagnoseAccountReason() diagnosis {
 	case account.ReasonLoginRefusedPastAge:
 		return t.refusedPastAge()
 	case account.ReasonLoginRefused:
-		return t.refused()
+		return t.unexplainedRefusal()
 	case account.ReasonDisabledInVault:
-		return t.disabled()
+		return t.disabledInVault()
 	case account.ReasonLocked:
 		return t.locked()
 	case account.ReasonInactive:

@@ -34,7 +34,7 @@ func (r ReminderFacts) ExpiryText() string {
 	if r.Expiry.IsZero() {
 		return ""
 	}
-	return expiryCause(r.Username, clock.Stamp(r.Expiry)+account.OrEarlier(r.AgeAssumed), r.ExpiresByPolicyOnly)
+	return passwordExpiryText(r.Username, clock.Stamp(r.Expiry)+account.OrEarlierSuffix(r.AgeAssumed), r.ExpiresByPolicyOnly)
 }
 
 // Advice returns the advice that the status will give for the expiry.
@@ -69,7 +69,7 @@ func (r ReminderFacts) Advice() Advice {
 	}
 
 	if !r.Expiry.IsZero() {
-		d = d.withChangePasswordStep(reminderStep)
+		d = d.withStepForChangePassword(reminderStep)
 	}
 
 	// Leave out the agent's command change-password where it cannot help.

@@ -34,7 +34,7 @@ func (t commandTarget) withUnresolvedRotationRepair(d diagnosis, hasPrevious boo
 		named += ", action=use_previous for the one before that"
 	}
 	named += ", or action=adopt with password=@FILE for one that was set by hand."
-	return d.do("Look at the account in Fusion, unlock it if necessary, set a new password, then enter that.", t.adopt()).note(named)
+	return d.do("Look at the account in Fusion, unlock it if necessary, set a new password, then enter that.", t.enterPasswordAction()).note(named)
 }
 
 // unverifiedRotationEffect returns the sentence that says which password applications read while a rotation is not verified.
@@ -52,7 +52,7 @@ func (t messageInput) rotationUnverified() diagnosis {
 	rotating := t.AccountToRotate()
 	d := because(fmt.Sprintf("Oracle reported a new password for %s, but no login has verified it.", rotating.Integration.Username))
 
-	step := nextRotationLoginText(t.Snapshot, t.now)
+	step := rotationResumeTimeText(t.Snapshot, t.now)
 	if r := t.Integration.Rotation; !r.NewPasswordServed && !r.Propagating() && !r.Pair {
 		step = Paragraph(sentence(t.stopFailingAppsClause()+" until the engine has logged in"), step)
 		d = d.note(offerCommandText("If applications still get in after some minutes, which shows that Oracle changed nothing",
@@ -65,7 +65,7 @@ func (t messageInput) rotationUnsettled() diagnosis {
 	return because(fmt.Sprintf("The request to set a new password for %s was not confirmed, and no login could tell yet which one is valid.",
 		t.Integration.Username)).
 		do("Check whether the pod is up and the account is unlocked.", t.target().release()).
-		note(nextRotationLoginText(t.Snapshot, t.now))
+		note(rotationResumeTimeText(t.Snapshot, t.now))
 }
 
 func (t messageInput) rotationUnconfirmed() diagnosis {
@@ -156,8 +156,8 @@ func unlockWaitTextIfRefused(s account.Snapshot) string {
 	return unlockWaitText(s)
 }
 
-// nextRotationLoginText returns a sentence that says when the engine logs in next to finish a rotation.
-func nextRotationLoginText(s account.Snapshot, now time.Time) string {
+// rotationResumeTimeText returns a sentence that says when the engine logs in next to finish a rotation.
+func rotationResumeTimeText(s account.Snapshot, now time.Time) string {
 	at := s.RotationResumesAt(now)
 	switch {
 	case at.IsZero(), lockout.Allow(s.AccountToRotate().Ledger, s.Policy.Limits, lockout.BySettling, now).Denial.NeedsOperator():

@@ -34,7 +34,7 @@ func RotationNotStartedText(i account.Integration, why account.RotationFailure) 
 func RotationFailureText(s account.Snapshot, why account.RotationFailure, now time.Time) string {
 	text := rotationFailureClause(why, s.Integration)
 	switch {
-	case (why == account.PasswordNotOwn || why == account.LoginsCharged) && s.NewPasswordLikelyRefused(now):
+	case (why == account.PasswordNotOwn || why == account.LoginsCharged) && s.AnyPasswordLikelyRefused(now):
 		return "Oracle rejects the stored password, and may have ended password logins"
 	case (why == account.NotProved || why == account.CurrentRefused) && s.SuspectsPasswordLoginsEnded(now):
 		return text + ", so Oracle may have ended password logins"
@@ -100,8 +100,8 @@ func rotationFailureClause(why account.RotationFailure, i account.Integration) s
 	case account.DirectoryRefused:
 		return setPasswordDeniedText(i)
 	case account.DirectoryForbids:
-		if i.ForeignPodErr != nil {
-			return i.ForeignPodErr.Error()
+		if i.DirectoryWrongPodErr != nil {
+			return i.DirectoryWrongPodErr.Error()
 		}
 		return fmt.Sprintf("the directory %s does not allow this user or host: "+
 			"write the whole list allowed_usernames or allowed_server_hosts with it", directory)

@@ -82,9 +82,9 @@ func (s signerInput) untrusted() diagnosis {
 	case !s.Configured():
 		return because("The identity domain must trust its certificate.").
 			do("Read the certificate and follow its steps, then write client_id and scope.", s.certificateCommand())
-	case s.Directory != "" && next.DirectoryError != "":
+	case s.Directory != "" && next.ImportOrRemovalError != "":
 		return s.diagnoseNextKey().withLeadingCause("The identity domain does not trust it yet.")
-	case s.Health.TrialNeedsUser && s.State() != account.SignerOK:
+	case s.Health.KeyTrialLacksUser && s.State() != account.SignerOK:
 		return s.untestable()
 	case s.Health.State == account.SignerUnreachable:
 		return s.unreachable()
@@ -101,7 +101,7 @@ func (s signerInput) diagnoseState() diagnosis {
 	case state == account.SignerOK:
 		return because(fmt.Sprintf("The signer works; its certificate expires on %s, and the engine creates the next one %s before.",
 			clock.Stamp(s.CertificateEnds()), formatDuration(s.RenewBefore)))
-	case s.Health.TrialNeedsUser:
+	case s.Health.KeyTrialLacksUser:
 		return s.untestable()
 	case state == account.SignerRefused:
 		return s.refusal("The identity domain issues none")
@@ -208,8 +208,8 @@ func (s signerInput) diagnoseNextKey() diagnosis {
 		return diagnosis{}
 	case s.Directory != "" && s.CertificateLimitReached() && !next.CertificateImported:
 		return is(fmt.Sprintf("is imported once an old one is removed, because a signer keeps at most %d in the domain", account.MaxCertificates))
-	case s.Directory != "" && next.DirectoryError != "":
-		return is("could not be imported by the directory "+s.Directory+" "+next.DirectoryError).
+	case s.Directory != "" && next.ImportOrRemovalError != "":
+		return is("could not be imported by the directory "+s.Directory+" "+next.ImportOrRemovalError).
 			do("To import it by hand, read it and follow its steps.", s.certificateCommand())
 	case s.Directory != "" && next.CertificateImported:
 		return is("was imported by the directory " + s.Directory).note(s.trialNote(next))
@@ -225,7 +225,7 @@ func (s signerInput) diagnoseNextKey() diagnosis {
 // trialNote returns a sentence that explains why the signer's new key is not in use yet, or "".
 func (s signerInput) trialNote(next account.SigningKey) string {
 	switch {
-	case s.Health.TrialNeedsUser:
+	case s.Health.KeyTrialLacksUser:
 		return "To test it, " + NoTrialUserAdvice(s.name) + "."
 	case next.TrialError != "":
 		return fmt.Sprintf("Its last trial got no token (%s).", next.TrialError)
@@ -239,9 +239,9 @@ func (s signerInput) retiredKeyNotes() []string {
 	for _, k := range s.Keys {
 		switch {
 		case k.Phase != account.KeyRetired:
-		case s.Directory != "" && k.DirectoryError != "":
+		case s.Directory != "" && k.ImportOrRemovalError != "":
 			notes = append(notes, fmt.Sprintf("The old certificate %s could not be removed by the directory %s %s, "+
-				"or remove it in Oracle's console, in both places.", k.Alias, s.Directory, k.DirectoryError))
+				"or remove it in Oracle's console, in both places.", k.Alias, s.Directory, k.ImportOrRemovalError))
 		case s.Directory == "":
 			notes = append(notes, fmt.Sprintf("After %s, nothing needs the certificate %s: remove it in Oracle's console, in both places.",
 				clock.Stamp(k.LastTokenExpiry), k.Alias))

@@ -16,13 +16,13 @@ func (t messageInput) diagnoseSignerTokenReason() diagnosis {
 	case account.ReasonTokenTrouble:
 		return inputFor(t.Snapshot, account.TokenVerdict(t.Snapshot, t.now), t.now).diagnoseReason()
 	case account.ReasonPasswordTrouble:
-		return t.unusedPassword()
+		return t.brokenUnusedPassword()
 	case account.ReasonTokenRefused:
 		return t.tokenRefused()
 	case account.ReasonTokenDenied:
 		return t.tokenNotIssued()
 	case account.ReasonNotSigned:
-		return because(fmt.Sprintf("The signer %s cannot be used for this integration: %v.", t.Token.SignerName, t.Token.NotServedErr))
+		return because(fmt.Sprintf("The signer %s cannot be used for this integration: %v.", t.Token.SignerName, t.Token.SignerAllowlistErr))
 	case account.ReasonSignerDisabled:
 		return t.signer().disabled()
 	case account.ReasonSignerTrouble:

@@ -44,7 +44,7 @@ func (t messageInput) hostNotAllowed() diagnosis {
 
 // loginUnanswered returns the diagnosis for an engine that has no login left, at least partly because logins got no answer.
 func (t messageInput) loginUnanswered() diagnosis {
-	if t.Ledger.AtMaxWithReaderFailures() {
+	if t.Ledger.ReaderFailuresExhaustBudget() {
 		d := because("An application reported failed logins, so the password may be wrong, which can be tested only when the pod is up.")
 		// After a rotation no person may know the password, so do not ask for it.
 		if t.ApplicationsFollowRotations() && !t.changePasswordCommandHelps() {
@@ -257,7 +257,7 @@ func OutageMessage(reason account.Reason, serverURL string) string {
 
 // PodUnreachableMessage returns the message for a check that could not verify the login.
 func PodUnreachableMessage(f oracle.SurveyResult, serverURL string) string {
-	return podUnreachableSentence(account.UnreachableReasonOf(f.Cause.Outcome), serverURL, account.CauseText(f))
+	return podUnreachableSentence(account.UnreachableReasonOf(f.Cause.Outcome), serverURL, account.SurveyFailureText(f))
 }
 
 // DirectoryUnreachableMessage returns the message for a directory whose login could not be verified.

@@ -9,8 +9,8 @@ import (
 // This file builds the advice for a password that no application reads, because they all read tokens. A repair of such a password stops
 // only the applications that still send it. Where that is safe, the advice is to retire the password instead.
 
-// unusedPassword returns the diagnosis for a password that does not work, and that applications no longer read.
-func (t messageInput) unusedPassword() diagnosis {
+// brokenUnusedPassword returns the diagnosis for a password that does not work, and that applications no longer read.
+func (t messageInput) brokenUnusedPassword() diagnosis {
 	return inputFor(t.Snapshot, account.PasswordVerdict(t.Snapshot, t.now), t.now).diagnoseReason().
 		note(offerCommandText("If no application needs the password any more", t.retireCommand()))
 }

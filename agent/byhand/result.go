@@ -69,7 +69,7 @@ func (c *passwordChange) showFinalResult() int {
 		served = "an unverified password"
 	}
 	if s.Expiry != nil {
-		served += ", which expires on " + clock.Readable(*s.Expiry) + account.OrEarlier(s.ExpiryFromAssumedAge(clock.Now()))
+		served += ", which expires on " + clock.Readable(*s.Expiry) + account.OrEarlierSuffix(s.ExpiryFromAssumedAge(clock.Now()))
 	}
 	c.person.ShowHeading("Applications get " + served + ".")
 

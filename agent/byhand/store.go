@@ -25,12 +25,12 @@ func (c *passwordChange) beginPasswordEntry(ctx context.Context) (next step, err
 		c.sayf("You entered no password. To test the one in Vault, answer keep. To enter another, answer done.")
 		return c.askIfDoneInFusion, nil
 	}
-	return c.storeVerified, err
+	return c.verifyAndStore, err
 }
 
-// storeVerified stores the entered password if Oracle accepts a login with it. During the wait after an unlock, Oracle may refuse the right
-// password, so storeVerified leaves the write to storeUnverified, which sends no login.
-func (c *passwordChange) storeVerified(ctx context.Context) (step, error) {
+// verifyAndStore stores the entered password if Oracle accepts a login with it. During the wait after an unlock, Oracle may refuse the right
+// password, so verifyAndStore leaves the write to storeUnverified, which sends no login.
+func (c *passwordChange) verifyAndStore(ctx context.Context) (step, error) {
 	if err := c.askSetDateAndUnlock(ctx); err != nil || c.inUnlockWait() {
 		return c.storeUnverified, err
 	}
@@ -48,8 +48,8 @@ func (c *passwordChange) storeVerified(ctx context.Context) (step, error) {
 	return c.confirmAndEnable, nil
 }
 
-// askThenStoreUnverified asks for the password's date and about a recent unlock, if needed. The next step stores the password without a login.
-func (c *passwordChange) askThenStoreUnverified(ctx context.Context) (step, error) {
+// askBeforeUnverifiedStore asks for the password's date and about a recent unlock, if needed. The next step stores the password without a login.
+func (c *passwordChange) askBeforeUnverifiedStore(ctx context.Context) (step, error) {
 	return c.storeUnverified, c.askSetDateAndUnlock(ctx)
 }
 
@@ -114,7 +114,7 @@ func (c *passwordChange) askAfterStoreFailure(ctx context.Context, failure error
 
 	return c.menu(ctx,
 		option{"retype", "enter the password again", c.beginPasswordEntry},
-		option{"retry", "send the same password again, which may cost a failed login", c.storeVerified},
-		option{"store", "store it without a login (verify_connection=false)", c.askThenStoreUnverified},
+		option{"retry", "send the same password again, which may cost a failed login", c.verifyAndStore},
+		option{"store", "store it without a login (verify_connection=false)", c.askBeforeUnverifiedStore},
 		option{"quit", "give up this password", c.askHowToContinue})
 }

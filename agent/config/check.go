@@ -25,7 +25,7 @@ func (c Config) faults() []Fault {
 	}
 
 	for i := range faults {
-		faults[i].Place = c.origin.place(faults[i].Key)
+		faults[i].Place = c.keyLocations.place(faults[i].Key)
 	}
 	return faults
 }

@@ -89,7 +89,7 @@ func (r Receiver) typeFaults(key string) []Fault {
 }
 
 // urlFaults returns the mistake in url and url_file, if any. A type takes only url_file, only url, or exactly one of the two.
-func (r Receiver) urlFaults(key string, rules typeRules) []Fault {
+func (r Receiver) urlFaults(key string, rules receiverTypeRules) []Fault {
 	takesOnlyFile := rules.urlIsSecret
 	takesOnlyURL := rules.urlRule == optional // true for PagerDuty, whose URL is no secret because it uses a routing key
 	needsOne := rules.urlRule == required

@@ -24,7 +24,7 @@ type Config struct {
 	// HeartbeatURLFile is an optional file with the secret URL of a monitoring service, which the daemon calls once a minute while it works.
 	HeartbeatURLFile string `yaml:"heartbeat_url_file"`
 
-	origin *keyLocations
+	keyLocations *keyLocations
 }
 
 // Vault configures the connection to Vault. Empty fields default to environment variables such as VAULT_ADDR.

@@ -31,7 +31,7 @@ func (c *Config) readFlags(flags []Flag) []Fault {
 			faults = append(faults, Fault{Place: flag.Name, Key: flag.Key, Text: problem})
 			continue
 		}
-		c.origin.sources[flag.Key] = flag.Name
+		c.keyLocations.envOrFlagByKey[flag.Key] = flag.Name
 	}
 	c.normalize()
 	return faults
@@ -79,14 +79,14 @@ func (c *Config) fillOmittedFromEnvironment(environ func(string) string) []Fault
 	for _, key := range OverridableKeys() {
 		source := EnvVarName(key)
 		text := environ(source)
-		if _, present := c.origin.lines[key]; present || text == "" {
+		if _, present := c.keyLocations.lines[key]; present || text == "" {
 			continue
 		}
 		if problem := c.setKeyFromText(key, text); problem != "" {
 			faults = append(faults, Fault{Place: source, Key: key, Text: problem})
 			continue
 		}
-		c.origin.sources[key] = source
+		c.keyLocations.envOrFlagByKey[key] = source
 	}
 
 	return faults

@@ -16,6 +16,6 @@ var DescribeFileError = describeFileError
 
 // Equal reports whether two configurations have the same values, regardless of where they were set.
 func (c Config) Equal(other Config) bool {
-	c.origin, other.origin = nil, nil
+	c.keyLocations, other.keyLocations = nil, nil
 	return reflect.DeepEqual(c, other)
 }

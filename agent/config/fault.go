@@ -62,9 +62,9 @@ func invalid(faults ...Fault) error {
 
 // keyLocations records where each key was set, for error messages.
 type keyLocations struct {
-	file    string
-	lines   map[string]int    // line numbers of the keys in the file
-	sources map[string]string // the environment variable or flag that set a key
+	file           string
+	lines          map[string]int    // line numbers of the keys in the file
+	envOrFlagByKey map[string]string // the environment variable or flag that set a key
 }
 
 // inFile reports whether the file has the key.
@@ -77,7 +77,7 @@ func (o *keyLocations) place(key string) string {
 	}
 
 	for at := key; at != ""; at = parent(at) {
-		if source, set := o.sources[at]; set {
+		if source, set := o.envOrFlagByKey[at]; set {
 			return source
 		}
 	}

@@ -53,8 +53,8 @@ func read(path string) ([]byte, error) {
 // parse returns the configuration from text, the environment, the defaults and the flags. It is the part of Load after the file is read.
 func parse(file string, text []byte, environ func(string) string, flags ...Flag) (Config, error) {
 	c := Defaults()
-	c.origin = &keyLocations{file: file, lines: map[string]int{}, sources: map[string]string{}}
-	faults := c.readFile(text)
+	c.keyLocations = &keyLocations{file: file, lines: map[string]int{}, envOrFlagByKey: map[string]string{}}
+	faults := c.parseYAML(text)
 	faults = append(faults, c.fillOmittedFromEnvironment(environ)...)
 	c.normalize()
 	c.fillDefaults()
@@ -68,9 +68,9 @@ func parse(file string, text []byte, environ func(string) string, flags ...Flag)
 	return c, nil
 }
 
-// readFile reads the text of a configuration file into c. The text must be one YAML document, which may be empty.
-func (c *Config) readFile(text []byte) []Fault {
-	file := c.origin.file
+// parseYAML reads the text of a configuration file into c. The text must be one YAML document, which may be empty.
+func (c *Config) parseYAML(text []byte) []Fault {
+	file := c.keyLocations.file
 	if len(text) > maxSize {
 		return []Fault{{Place: file, Text: fmt.Sprintf("is longer than %d KiB, so it is not a configuration of the agent: correct the path", maxSize>>10)}}
 	}

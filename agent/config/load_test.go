@@ -100,7 +100,7 @@ receivers:
 		Receivers: []config.Receiver{{
 			Name: "hook", Type: config.ReceiverWebhook, URL: "http://hook.example.com/a/b", SecretFile: "/etc/hook",
 			MinSeverity: account.SeverityOK, QuietHours: []config.QuietHours{
-				{From: 22 * 60, To: 7*60 + 30, Days: []config.Day{config.Day(time.Monday), config.Day(time.Sunday)}, TimeZone: "Europe/Berlin"},
+				{From: 22 * 60, To: 7*60 + 30, Days: []config.Weekday{config.Weekday(time.Monday), config.Weekday(time.Sunday)}, TimeZone: "Europe/Berlin"},
 				{To: 24 * 60, TimeZone: "UTC"},
 			},
 		}, {

@@ -25,7 +25,7 @@ func (c Config) matchFaults() (faults []Fault) {
 	keyAt := func(i int) string { return fmt.Sprintf("receivers[%d].match", i) }
 	for i, r := range c.Receivers {
 		key := keyAt(i)
-		if r.Match.IsZero() && c.origin.inFile(key) {
+		if r.Match.IsZero() && c.keyLocations.inFile(key) {
 			faults = append(faults, Fault{
 				Key:             key,
 				mayBeSideEffect: true,

@@ -89,7 +89,7 @@ func (c *Config) resolvePaths(folder string) {
 	}
 
 	for _, path := range c.paths() {
-		if _, elsewhere := c.origin.sources[path.key]; !elsewhere {
+		if _, elsewhere := c.keyLocations.envOrFlagByKey[path.key]; !elsewhere {
 			*path.value = resolve(*path.value)
 		}
 	}

@@ -14,7 +14,7 @@ import (
 type QuietHours struct {
 	From     TimeOfDay `yaml:"from"`
 	To       TimeOfDay `yaml:"to"`
-	Days     []Day     `yaml:"days"`      // days on which the period begins; empty means every day
+	Days     []Weekday `yaml:"days"`      // days on which the period begins; empty means every day
 	TimeZone string    `yaml:"time_zone"` // an IANA name, never "Local"
 }
 
@@ -49,17 +49,17 @@ func (t *TimeOfDay) UnmarshalText(text []byte) error {
 // String formats the time as HH:MM.
 func (t TimeOfDay) String() string { return fmt.Sprintf("%02d:%02d", int(t)/60, int(t)%60) }
 
-// Day is a day of the week, numbered as time.Weekday and written mon to sun.
-type Day time.Weekday
+// Weekday is a day of the week, numbered as time.Weekday and written mon to sun.
+type Weekday time.Weekday
 
 // dayNames returns the names in the order of time.Weekday.
 func dayNames() []string { return []string{"sun", "mon", "tue", "wed", "thu", "fri", "sat"} }
 
 // UnmarshalText parses "mon" to "sun", ignoring case.
-func (d *Day) UnmarshalText(text []byte) error {
+func (d *Weekday) UnmarshalText(text []byte) error {
 	for i, name := range dayNames() {
 		if strings.EqualFold(name, string(text)) {
-			*d = Day(i)
+			*d = Weekday(i)
 			return nil
 		}
 	}
@@ -67,4 +67,4 @@ func (d *Day) UnmarshalText(text []byte) error {
 }
 
 // String returns the day's three-letter name.
-func (d Day) String() string { return dayNames()[d] }
+func (d Weekday) String() string { return dayNames()[d] }

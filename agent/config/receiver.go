@@ -81,8 +81,8 @@ const (
 	required
 )
 
-// typeRules holds the rules for the keys that depend on the receiver's type.
-type typeRules struct {
+// receiverTypeRules holds the rules for the keys that depend on the receiver's type.
+type receiverTypeRules struct {
 	urlRule            keyRule // whether a URL is needed, from either url or url_file
 	urlIsSecret        bool    // only url_file is allowed
 	secretFileRule     keyRule
@@ -90,19 +90,19 @@ type typeRules struct {
 	emailKeysRule      keyRule // applies to all e-mail keys, such as smtp_server; emailFaults checks which are required
 }
 
-func (t ReceiverType) rules() (typeRules, bool) {
+func (t ReceiverType) rules() (receiverTypeRules, bool) {
 	switch t {
 	case ReceiverEmail:
-		return typeRules{emailKeysRule: optional}, true
+		return receiverTypeRules{emailKeysRule: optional}, true
 	case ReceiverWebhook:
-		return typeRules{urlRule: required, secretFileRule: required}, true
+		return receiverTypeRules{urlRule: required, secretFileRule: required}, true
 	case ReceiverSlack, ReceiverTeams:
-		return typeRules{urlRule: required, urlIsSecret: true}, true
+		return receiverTypeRules{urlRule: required, urlIsSecret: true}, true
 	case ReceiverPagerDuty:
-		return typeRules{urlRule: optional, routingKeyFileRule: required}, true
+		return receiverTypeRules{urlRule: optional, routingKeyFileRule: required}, true
 	case ReceiverAlertmanager:
-		return typeRules{urlRule: required}, true
+		return receiverTypeRules{urlRule: required}, true
 	}
 
-	return typeRules{}, false
+	return receiverTypeRules{}, false
 }

@@ -15,12 +15,12 @@ import (
 
 // yamlDecoder decodes YAML nodes into a Config. It replaces the library's decoder, whose errors quote values that may be secrets.
 type yamlDecoder struct {
-	origin *keyLocations
-	faults []Fault
+	keyLocations *keyLocations
+	faults       []Fault
 }
 
 func (c *Config) readTree(node *yaml.Node) []Fault {
-	t := &yamlDecoder{origin: c.origin}
+	t := &yamlDecoder{keyLocations: c.keyLocations}
 	t.rejectAliasesAndTags(node)
 	if len(t.faults) == 0 {
 		t.decodeSection("", node, reflect.ValueOf(c).Elem())
@@ -34,7 +34,7 @@ const maxFaults = 200
 const maxList = 1000
 
 func (t *yamlDecoder) addFault(node *yaml.Node, key, format string, args ...any) {
-	place := fmt.Sprintf("%s:%d", t.origin.file, node.Line)
+	place := fmt.Sprintf("%s:%d", t.keyLocations.file, node.Line)
 	t.faults = append(t.faults, Fault{Place: place, Key: key, Text: fmt.Sprintf(format, args...)})
 }
 
@@ -75,7 +75,7 @@ func (t *yamlDecoder) decodeSection(key string, node *yaml.Node, into reflect.Va
 			t.addFault(name, join(key, name.Value), "is set twice, first in line %d: remove one of the two", before)
 		default:
 			first[name.Value] = name.Line
-			t.origin.lines[join(key, name.Value)] = name.Line
+			t.keyLocations.lines[join(key, name.Value)] = name.Line
 			t.decodeValue(join(key, name.Value), value, field)
 		}
 	}
@@ -156,7 +156,7 @@ func (t *yamlDecoder) decodeList(key string, node *yaml.Node, into reflect.Value
 			return
 		}
 		at := fmt.Sprintf("%s[%d]", key, i)
-		t.origin.lines[at] = child.Line
+		t.keyLocations.lines[at] = child.Line
 		if element, ok := into.Index(i).Addr().Interface().(interface{ setDefaults() }); ok {
 			element.setDefaults()
 		}

@@ -28,7 +28,7 @@ func (c Config) ValidateValuesAndFiles() error {
 			continue
 		}
 		if problem := c.fileProblem(path.key, *path.value); problem != "" {
-			ofFiles = append(ofFiles, Fault{Place: c.origin.place(path.key), Key: path.key, Text: problem})
+			ofFiles = append(ofFiles, Fault{Place: c.keyLocations.place(path.key), Key: path.key, Text: problem})
 		}
 	}
 
@@ -47,7 +47,7 @@ func (c Config) ValidateSigningSecrets(check func(secret.Value) error) error {
 		}
 		if err := check(secret.New(decodeAndTrimLines(content))); err != nil {
 			key := fmt.Sprintf("receivers[%d].secret_file", i)
-			faults = append(faults, Fault{Place: c.origin.place(key), Key: key, Text: err.Error()})
+			faults = append(faults, Fault{Place: c.keyLocations.place(key), Key: key, Text: err.Error()})
 		}
 	}
 
@@ -97,7 +97,7 @@ func (c Config) fileProblem(key, path string) string {
 		}
 	case "web_config_file":
 		if err := web.Validate(path); err != nil {
-			return "is not a valid web configuration for Prometheus exporters: " + masked(err)
+			return "is not a valid web configuration for Prometheus exporters: " + redactedErrorText(err)
 		}
 	}
 
@@ -172,7 +172,7 @@ func describeFileError(err error) string {
 
 var quotedPattern = regexp.MustCompile("`[^`]*`|'[^']*'|\"[^\"]*\"")
 
-// masked returns err as one line without its quoted parts, which may be password hashes or keys.
-func masked(err error) string {
+// redactedErrorText returns err as one line without its quoted parts, which may be password hashes or keys.
+func redactedErrorText(err error) string {
 	return strings.Join(strings.Fields(quotedPattern.ReplaceAllString(err.Error(), "(not shown)")), " ")
 }

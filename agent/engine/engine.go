@@ -72,7 +72,7 @@ func (e *Client) Sweep(ctx context.Context, mount string, request SweepRequest) 
 		return estate.SweepProgress{}, err
 	}
 
-	progress, err := estate.ReadProgress(mount, data)
+	progress, err := estate.ParseSweepProgress(mount, data)
 	if err != nil {
 		return estate.SweepProgress{}, undecodableResponseFault(err)
 	}
@@ -124,7 +124,7 @@ func (e *Client) History(ctx context.Context, mount, name string) ([]estate.Even
 		return nil, err
 	}
 
-	events, err := estate.ReadHistory(mount, name, data)
+	events, err := estate.ParseHistory(mount, name, data)
 	if err != nil {
 		return nil, undecodableResponseFault(err)
 	}
@@ -171,7 +171,7 @@ func integrationRequest(mount, path, capability, name string) (call, error) {
 }
 
 func (c call) decodeStatus(data []byte) (estate.Status, error) {
-	status, err := estate.ReadStatus(c.mount, c.entryName, data)
+	status, err := estate.ParseStatus(c.mount, c.entryName, data)
 	if err == nil && status.State == "" {
 		err = fmt.Errorf("read the status of %s/%s: it has no state", c.mount, c.entryName)
 	}

@@ -62,7 +62,7 @@ func (e *Client) readReportPage(ctx context.Context, mount, since, after string,
 		return estate.ReportPage{}, err
 	}
 
-	report, err := estate.ReadReport(mount, data)
+	report, err := estate.ParseReportPage(mount, data)
 	if err != nil {
 		return estate.ReportPage{}, undecodableResponseFault(err)
 	}

@@ -113,24 +113,24 @@ func (s Status) refusedWithNoRetry() bool {
 	return s.PasswordRefused && s.InconclusiveCheckCount == 0 && !retryAhead && !s.Disabled
 }
 
-// SharesEarlierCause reports whether s has the same cause as a similar problem that began at the time previous. It does if s began within
+// SharesCauseBegunAt reports whether s has the same cause as a similar problem that began at the time previous. It does if s began within
 // CauseWindow of that time, or if Oracle has accepted no login of its user since. In the second case, the fault may be just as old, and was
 // noticed late because checks are rare.
-func (s Symptom) SharesEarlierCause(previous time.Time) bool {
+func (s Symptom) SharesCauseBegunAt(previous time.Time) bool {
 	return s.Began.Sub(previous) < CauseWindow || (!s.LastAcceptedAt.IsZero() && s.LastAcceptedAt.Before(previous))
 }
 
 // A Cause lists at least MinProblemsPerCause problems that one fault of their pod explains, the earliest first.
 type Cause []Symptom
 
-// Causes maps the mount and name of an integration to the Cause that it shares with other integrations. It omits those that share none.
-type Causes map[[2]string]Cause
+// CausesByIntegration maps the mount and name of an integration to the Cause that it shares with other integrations. It omits those that share none.
+type CausesByIntegration map[[2]string]Cause
 
 // Of returns the cause of an integration, or nil.
-func (c Causes) Of(mount, name string) Cause { return c[[2]string{mount, name}] }
+func (c CausesByIntegration) Of(mount, name string) Cause { return c[[2]string{mount, name}] }
 
 // CausesIn finds the integrations whose problems have a common cause, and returns the Cause of each.
-func CausesIn(statuses []Status) Causes {
+func CausesIn(statuses []Status) CausesByIntegration {
 	var symptoms []Symptom
 	for _, s := range statuses {
 		if MayShareCause(s.State, s.Reason) && s.ServerURL != "" {
@@ -141,23 +141,23 @@ func CausesIn(statuses []Status) Causes {
 }
 
 // GroupByCause finds the common causes of symptoms, for which MayShareCause must be true. A cause is a series of similar problems, ordered
-// by Began, in which SharesEarlierCause links each problem to the one before it.
-func GroupByCause(symptoms []Symptom) Causes {
+// by Began, in which SharesCauseBegunAt links each problem to the one before it.
+func GroupByCause(symptoms []Symptom) CausesByIntegration {
 	symptoms = slices.Clone(symptoms)
 	slices.SortStableFunc(symptoms, func(a, z Symptom) int { return a.Began.Compare(z.Began) })
 
 	series := map[ProblemKey][]Cause{}
-	for n, key := range mergedProblemKeys(symptoms) {
+	for n, key := range groupingKeyPerSymptom(symptoms) {
 		s := symptoms[n]
 		all := series[key]
-		if last := len(all) - 1; last >= 0 && s.SharesEarlierCause(all[last][len(all[last])-1].Began) {
+		if last := len(all) - 1; last >= 0 && s.SharesCauseBegunAt(all[last][len(all[last])-1].Began) {
 			all[last] = append(all[last], s)
 		} else {
 			series[key] = append(all, Cause{s})
 		}
 	}
 
-	causes := Causes{}
+	causes := CausesByIntegration{}
 	for _, all := range series {
 		for _, cause := range slices.DeleteFunc(all, func(c Cause) bool { return len(c) < MinProblemsPerCause }) {
 			for _, s := range cause {
@@ -168,10 +168,10 @@ func GroupByCause(symptoms []Symptom) Causes {
 	return causes
 }
 
-// mergedProblemKeys returns the key by which each symptom is grouped. If Oracle still rejects a pod's users after a release, their reasons
+// groupingKeyPerSymptom returns the key by which each symptom is grouped. If Oracle still rejects a pod's users after a release, their reasons
 // change one after another, although the cause stays the same. To keep those users in one group, their keys all get the reason
 // ReasonLoginRefused.
-func mergedProblemKeys(symptoms []Symptom) (keys []ProblemKey) {
+func groupingKeyPerSymptom(symptoms []Symptom) (keys []ProblemKey) {
 	waits := func(s Symptom) bool { return s.RefusedAfterRelease && s.Reason == account.ReasonUnlockedWaiting }
 	released := map[string]bool{}
 	for _, s := range symptoms {

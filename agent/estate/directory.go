@@ -64,23 +64,23 @@ func (d Directory) DisplayState() account.DirectoryState {
 		return DirectoryUnresolved
 	case healthy && rotationFailed:
 		return DirectoryRotationFailed
-	case d.State == account.DirectoryOK && d.warnsOfExpiry() && !rotatesFirst:
+	case d.State == account.DirectoryOK && d.mayWarnOfExpiry() && !rotatesFirst:
 		return DirectoryExpiring
 	}
 	return d.State
 }
 
-// warnsOfExpiry reports whether the engine may be warning that the directory's own password expires, as it does within the policy's
+// mayWarnOfExpiry reports whether the engine may be warning that the directory's own password expires, as it does within the policy's
 // expiry_warning. A working directory has a RepairCommand only during that period. In any other state, the status does not show whether the
-// period has begun, so warnsOfExpiry assumes that it has.
-func (d Directory) warnsOfExpiry() bool {
+// period has begun, so mayWarnOfExpiry assumes that it has.
+func (d Directory) mayWarnOfExpiry() bool {
 	return d.Expiry != nil && (d.RepairCommand != "" || d.State != account.DirectoryOK)
 }
 
-// ExpiringDirectory returns the name of the integration's directory if the expiry of that directory's own password explains the
+// ExpiringDirectoryCausing returns the name of the integration's directory if the expiry of that directory's own password explains the
 // integration's problem. Otherwise it returns "".
-func (m Mount) ExpiringDirectory(s Status) string {
-	explains := func(d Directory) bool { return d.Name == s.Directory && d.warnsOfExpiry() }
+func (m Mount) ExpiringDirectoryCausing(s Status) string {
+	explains := func(d Directory) bool { return d.Name == s.Directory && d.mayWarnOfExpiry() }
 	if s.Reason != account.ReasonConfigurationTrouble || !slices.ContainsFunc(m.Directories, explains) {
 		return ""
 	}

@@ -22,11 +22,11 @@ func TestEngineReportIsParsedAtEachMigrationStep(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		read, err := estate.ReadReport("m", raw)
+		read, err := estate.ParseReportPage("m", raw)
 		if err != nil {
 			t.Fatal(err)
 		}
-		return estate.Mount{Path: "m"}.WithReport(read), read.Statuses[0].NextStep(time.Now())
+		return estate.Mount{Path: "m"}.WithReport(read), read.Statuses[0].NextMigrationStep(time.Now())
 	}
 
 	known, step := report()

@@ -26,8 +26,8 @@ type Event struct {
 	EntityName        string            `json:"entity_name,omitempty"`
 }
 
-// ReadHistory parses the data of a response from history/NAME.
-func ReadHistory(mount, name string, data []byte) ([]Event, error) {
+// ParseHistory parses the data of a response from history/NAME.
+func ParseHistory(mount, name string, data []byte) ([]Event, error) {
 	var raw struct {
 		Events []Event `json:"events"`
 	}

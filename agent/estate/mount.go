@@ -121,8 +121,8 @@ func (s Snapshot) Namespace() (namespace string) {
 	return namespace
 }
 
-// AllMountsRead reports whether every mount has been read at least once.
-func (s Snapshot) AllMountsRead() bool {
+// AllMountsEverRead reports whether every mount has been read at least once.
+func (s Snapshot) AllMountsEverRead() bool {
 	return len(s.Mounts) > 0 && !slices.ContainsFunc(s.Mounts, func(m Mount) bool { return m.Revision == "" })
 }
 

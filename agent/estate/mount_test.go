@@ -131,7 +131,7 @@ func TestSnapshotIsReadOnceEveryMountWasRead(t *testing.T) {
 		"one that was always down":  {[]estate.Mount{never.WithReadFault("gone")}, false},
 		"two, and one of them down": {[]estate.Mount{read, read.WithReadFault("gone")}, true},
 	} {
-		if got := (estate.Snapshot{Mounts: row.mounts}).AllMountsRead(); got != row.want {
+		if got := (estate.Snapshot{Mounts: row.mounts}).AllMountsEverRead(); got != row.want {
 			t.Errorf("%s: got %t", name, got)
 		}
 	}

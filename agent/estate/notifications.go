@@ -35,8 +35,10 @@ type ReceiverScope interface {
 	Includes(mount, name string) bool
 }
 
-// HearsOf reports whether the receiver is told of the integration's problems.
-func (r Receiver) HearsOf(s Status) bool { return r.Scope == nil || r.Scope.Includes(s.Mount, s.Name) }
+// IsNotifiedOf reports whether the receiver is told of the integration's problems.
+func (r Receiver) IsNotifiedOf(s Status) bool {
+	return r.Scope == nil || r.Scope.Includes(s.Mount, s.Name)
+}
 
 // Failing reports whether messages do not reach the receiver.
 func (r Receiver) Failing() bool { return !r.FailingSince.IsZero() }

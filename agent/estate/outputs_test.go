@@ -62,7 +62,7 @@ func outputsOf(t *testing.T, mount estate.Mount) outputs {
 	}
 
 	registry := prometheus.NewRegistry()
-	registry.MustRegister(metrics.New(agent, metrics.Version{}))
+	registry.MustRegister(metrics.New(agent, metrics.BuildInfo{}))
 
 	handler := web.New(agent, statuspage.New(agent, agent, log), registry, log)
 	get := func(path string) string {

@@ -12,7 +12,7 @@ import (
 // that advice replaces the members' own, which would have people change passwords that may be right. That requires several members, or a
 // first member that shares its cause with other integrations. Two members are enough, although a Cause needs more, because they may be the
 // last of a larger group and only be waiting for their release.
-func (c Causes) PodAdvice(reason account.Reason, members []Symptom) (wording.Advice, bool) {
+func (c CausesByIntegration) PodAdvice(reason account.Reason, members []Symptom) (wording.Advice, bool) {
 	first := members[0]
 	cause := c.Of(first.Mount, first.IntegrationName)
 	if cause != nil {
@@ -29,12 +29,12 @@ func (c Causes) PodAdvice(reason account.Reason, members []Symptom) (wording.Adv
 		return slices.ContainsFunc(members, func(s Symptom) bool { return s.TokenKind == kind })
 	}
 	if reason == account.ReasonTokenRefused && has(account.LoginByClientSecret) && !has(account.LoginBySigner) {
-		return clientTokenRefusalAdvice(first, c.AnyRefusedAfterRelease(members)), true
+		return podRefusesClientsAdvice(first, c.AnyRefusedAfterRelease(members)), true
 	}
 
 	advice, isRefusal := refusalAdvice(reason, first, c.AnyRefusedAfterRelease(members))
 	if isRefusal && slices.ContainsFunc(members, func(s Symptom) bool { return s.PasswordLoginsMaybeEnded }) {
-		advice.Message = podRefusalDeadlineMessage(advice.RepairCommand == podReleaseCommand(first))
+		advice.Message = refusalsNearDeadlineMessage(advice.RepairCommand == podReleaseCommand(first))
 	}
 	advice.Message += oracleMessageText(members)
 	return advice, isRefusal
@@ -42,7 +42,7 @@ func (c Causes) PodAdvice(reason account.Reason, members []Symptom) (wording.Adv
 
 // AnyRefusedAfterRelease reports whether Oracle has rejected a login after a release, either of a member or of an integration that shares
 // the first member's cause.
-func (c Causes) AnyRefusedAfterRelease(members []Symptom) bool {
+func (c CausesByIntegration) AnyRefusedAfterRelease(members []Symptom) bool {
 	refused := func(s Symptom) bool { return s.RefusedAfterRelease }
 	return slices.ContainsFunc(members, refused) || slices.ContainsFunc(c.Of(members[0].Mount, members[0].IntegrationName), refused)
 }
@@ -76,9 +76,9 @@ func podReleaseCommand(s Symptom) string {
 	return shell.Mount(s.Mount).Write("release", "server_url="+shell.Pod(s.ServerURL))
 }
 
-// podRefusalDeadlineMessage returns the message for a pod that rejects several users near or after password_end_date. If releases is true, the
+// refusalsNearDeadlineMessage returns the message for a pod that rejects several users near or after password_end_date. If releases is true, the
 // message goes with the command that releases the pod's users, and otherwise with the command that shows the first integration's status.
-func podRefusalDeadlineMessage(releases bool) string {
+func refusalsNearDeadlineMessage(releases bool) string {
 	const opening = "Applications probably cannot log in. Oracle rejects several users of this pod. " + wording.DeadlineAdvice
 	if releases {
 		return opening + stopApplicationsAdvice + " Change no password yet. If it was an outage, test each user once when the pod accepts logins. " +
@@ -97,9 +97,9 @@ func unansweredLoginAdvice(first Symptom) wording.Advice {
 	}
 }
 
-// clientTokenRefusalAdvice returns the advice for a pod that rejects the tokens of several client secrets. Its command is a release even if
+// podRefusesClientsAdvice returns the advice for a pod that rejects the tokens of several client secrets. Its command is a release even if
 // an earlier release has failed, because clients can be released after any number of refusals.
-func clientTokenRefusalAdvice(first Symptom, released bool) wording.Advice {
+func podRefusesClientsAdvice(first Symptom, released bool) wording.Advice {
 	cause := "This pod rejects the tokens of several clients, which points to an outage, missing users after a refresh, or the end of this grant."
 	if released {
 		cause = "This pod still rejects several clients' tokens after another try. Check that Fusion has an active user named like each client ID."

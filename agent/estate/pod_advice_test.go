@@ -12,7 +12,7 @@ func TestPodsAdviceSaysOnlyIfExplanationsDiffer(t *testing.T) {
 	t.Parallel()
 	first := estate.Symptom{IntegrationName: "gl", Username: "API_GL", OracleMessage: "Login failed for api_gl, request 0a1b-77 at 10:15:02."}
 	adviceWith := func(second estate.Symptom) string {
-		advice, _ := estate.Causes{}.PodAdvice(account.ReasonLoginRefused, []estate.Symptom{first, second})
+		advice, _ := estate.CausesByIntegration{}.PodAdvice(account.ReasonLoginRefused, []estate.Symptom{first, second})
 		return advice.Message
 	}
 	alone := adviceWith(first)

@@ -22,7 +22,7 @@ func GroupProblemsByCause(statuses []Status) []Problem {
 	return groupIntoProblems(statuses, CausesIn(statuses))
 }
 
-func groupIntoProblems(statuses []Status, causes Causes) []Problem {
+func groupIntoProblems(statuses []Status, causes CausesByIntegration) []Problem {
 	type problemKey struct {
 		kind  ProblemKey
 		cause string // the name of the first integration of the Cause, or "" without one
@@ -68,7 +68,7 @@ func (p Problem) IsReportedAsOne() bool {
 // Advice returns the advice for the whole pod if PodAdvice applies, and otherwise the advice of the first integration. It also reports
 // whether the advice applies to every integration of p. The argument holds the causes of the whole mount, because p may come from a
 // selection of integrations that is too small to show a fault of the pod.
-func (p Problem) Advice(whole Causes) (advice wording.Advice, forAll bool) {
+func (p Problem) Advice(whole CausesByIntegration) (advice wording.Advice, forAll bool) {
 	first := p[0]
 	shared := p.IsReportedAsOne()
 	members := []Symptom{first.Symptom()}

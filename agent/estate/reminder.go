@@ -43,7 +43,7 @@ func (s Signer) CertificateUrgent(now time.Time) bool {
 // A Reminder is a password or a signer's certificate for whose expiry a critical reminder is due.
 type Reminder struct {
 	Mount              string
-	Name               string // an integration's name, directories/NAME or signers/NAME
+	EntryName          string // an integration's name, directories/NAME or signers/NAME
 	Expires            time.Time
 	PasswordAgeAssumed bool // Expires assumes that the password was new when it was stored
 }

@@ -34,8 +34,8 @@ type Sweep struct {
 	Due        int        `json:"due"`
 }
 
-// ReadReport parses the data of a response from a mount's report path.
-func ReadReport(mount string, data []byte) (ReportPage, error) {
+// ParseReportPage parses the data of a response from a mount's report path.
+func ParseReportPage(mount string, data []byte) (ReportPage, error) {
 	// Integrations, directories and signers are parsed one by one, because each keeps its original JSON in its field Raw.
 	var raw struct {
 		Generated    time.Time                  `json:"generated_time"`
@@ -91,7 +91,7 @@ func ReadReport(mount string, data []byte) (ReportPage, error) {
 func readStatuses(mount string, rows []json.RawMessage) ([]Status, error) {
 	var statuses []Status
 	for _, row := range rows {
-		status, err := ReadStatus(mount, "", row)
+		status, err := ParseStatus(mount, "", row)
 		if err != nil {
 			return nil, err
 		}

@@ -83,7 +83,7 @@ func TestDirectoryStanding(t *testing.T) {
 
 func TestReadReport(t *testing.T) {
 	t.Parallel()
-	got, err := estate.ReadReport("team/oracle-financials", []byte(page))
+	got, err := estate.ParseReportPage("team/oracle-financials", []byte(page))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -112,7 +112,7 @@ func TestReadReport(t *testing.T) {
 			ProcessTrackedSince: at("2026-11-20T00:00:00Z"), LastRead: at("2026-11-23T07:00:00Z"),
 			Readers: []estate.PasswordReader{{Name: "approle-gl", EntityID: "e-1", LastReadAt: *at("2026-11-23T07:00:00Z")}},
 		},
-		Modules: map[string]estate.Module{
+		Modules: map[string]estate.ModuleFinding{
 			"GL": {Result: "accessible", HTTPStatus: 200, ProbedResource: "ledgersLOV"},
 			"AP": {Result: "forbidden", HTTPStatus: 403, ProbedResource: "invoices"},
 		},
@@ -179,7 +179,7 @@ func TestReadReportRejectsInvalidData(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if got, err := estate.ReadReport("m", []byte(row.data)); err == nil || !strings.Contains(err.Error(), row.wantErr) {
+			if got, err := estate.ParseReportPage("m", []byte(row.data)); err == nil || !strings.Contains(err.Error(), row.wantErr) {
 				t.Errorf("got %+v and %v, want an error that says %q", got, err, row.wantErr)
 			}
 		})
@@ -194,7 +194,7 @@ func TestReadStatusDefaultsToRequestedName(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			got, err := estate.ReadStatus("m", "asked", []byte(row.data))
+			got, err := estate.ParseStatus("m", "asked", []byte(row.data))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -211,20 +211,20 @@ func TestReadStatusDefaultsToRequestedName(t *testing.T) {
 		})
 	}
 
-	if _, err := estate.ReadStatus("m", "asked", []byte(`[]`)); err == nil || !strings.Contains(err.Error(), "m/asked") {
+	if _, err := estate.ParseStatus("m", "asked", []byte(`[]`)); err == nil || !strings.Contains(err.Error(), "m/asked") {
 		t.Errorf("got %v, want an error that names mount and integration", err)
 	}
 }
 
 func TestReadProgress(t *testing.T) {
 	t.Parallel()
-	got, err := estate.ReadProgress("m", []byte(`{"due": 5, "checked": 1, "rotated": 1, "skipped": 2, "failed": 1, "remaining": 3,
+	got, err := estate.ParseSweepProgress("m", []byte(`{"due": 5, "checked": 1, "rotated": 1, "skipped": 2, "failed": 1, "remaining": 3,
 		"results": [{"name": "directory/idm", "action": "rotate", "due_since": "2026-11-23T08:00:00Z"},
 			{"name": "a", "action": "skip", "state": "paused", "reason": "it is paused"}]}`))
 
 	want := estate.SweepProgress{
 		Mount: "m", Due: 5, Checked: 1, Rotated: 1, Skipped: 2, Failed: 1, Remaining: 3,
-		Results: []estate.SweepResult{
+		Results: []estate.SweptEntry{
 			{Name: "directory/idm", Action: "rotate", DueSince: at("2026-11-23T08:00:00Z")},
 			{Name: "a", Action: "skip", State: account.StatePaused, Reason: "it is paused"},
 		},
@@ -232,7 +232,7 @@ func TestReadProgress(t *testing.T) {
 	if diff := cmp.Diff(want, got); err != nil || diff != "" {
 		t.Errorf("%v (-want +got):\n%s", err, diff)
 	}
-	if _, err := estate.ReadProgress("m", []byte(`"x"`)); err == nil || !strings.Contains(err.Error(), "the sweep of m") {
+	if _, err := estate.ParseSweepProgress("m", []byte(`"x"`)); err == nil || !strings.Contains(err.Error(), "the sweep of m") {
 		t.Errorf("got %v, want an error that names the mount", err)
 	}
 }
@@ -240,7 +240,7 @@ func TestReadProgress(t *testing.T) {
 func TestModuleWithoutRowsIsAccessible(t *testing.T) {
 	t.Parallel()
 	for result, want := range map[string]bool{"accessible": true, "empty": true, "forbidden": false, "not_found": false, "error": false, "": false} {
-		if got := (estate.Module{Result: result}).Accessible(); got != want {
+		if got := (estate.ModuleFinding{Result: result}).Accessible(); got != want {
 			t.Errorf("%q: got %t", result, got)
 		}
 	}

@@ -74,8 +74,8 @@ func NameMatcher(all []Status) PatternMatcher {
 
 // PodMatcher returns a PatternMatcher for URLs and hosts.
 func PodMatcher(all []Status) PatternMatcher {
-	pods := indexBy(all, func(s Status) string { return PodOf(s.ServerURL) })
-	return func(pattern string) []int { return pods.matching(PodOf(pattern)) }
+	pods := indexBy(all, func(s Status) string { return PodHostPort(s.ServerURL) })
+	return func(pattern string) []int { return pods.matching(PodHostPort(pattern)) }
 }
 
 // OwnerMatcher returns a PatternMatcher for owners.
@@ -138,9 +138,9 @@ func SplitName(text string) (mount, name string) {
 	return strings.Trim(text[:max(slash, 0)], "/"), strings.TrimSpace(text[slash+1:])
 }
 
-// PodOf returns the host and port of a URL, a host name or a pattern, in lower case and without the default port. Unlike oracle.Host, it
+// PodHostPort returns the host and port of a URL, a host name or a pattern, in lower case and without the default port. Unlike oracle.Host, it
 // does not need a canonical URL.
-func PodOf(address string) string {
+func PodHostPort(address string) string {
 	address = strings.ToLower(strings.TrimSpace(address))
 	if _, rest, found := strings.Cut(address, "://"); found {
 		address = rest

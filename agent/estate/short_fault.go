@@ -25,9 +25,9 @@ func (s Signer) BrieflyUnreachable(now time.Time) bool {
 	return s.DisplayState(now) == account.SignerUnreachable && mayBeTransient(s.Failures, now)
 }
 
-// TransientFaultIntegrations returns the names of the integrations whose problem is a module's error that may be transient: neither their
+// TransientModuleFaultsByName returns the names of the integrations whose problem is a module's error that may be transient: neither their
 // own checks nor those of other integrations of their pod show that it lasts.
-func (m Mount) TransientFaultIntegrations(now time.Time) map[string]bool {
+func (m Mount) TransientModuleFaultsByName(now time.Time) map[string]bool {
 	isTransient := func(s Status) bool { return mayBeTransient(s.moduleFailureSeries(), now) }
 	if !slices.ContainsFunc(m.Statuses, isTransient) {
 		return nil
@@ -60,7 +60,7 @@ type podModule struct{ pod, moduleCode string }
 // moduleFaults returns, for each pod and module, the failures since the module last answered any integration of the pod. It leaves out
 // failures older than CauseWindow. A status shows only its last check, so a success that followed such a failure may have been overwritten.
 func (m Mount) moduleFaults(now time.Time) map[podModule]account.FailureSeries {
-	successes := m.moduleSuccesses()
+	successes := m.lastSuccessByModule()
 	faults := map[podModule]account.FailureSeries{}
 	for _, s := range m.Statuses {
 		own := s.moduleFailureSeries()
@@ -80,8 +80,8 @@ func (m Mount) moduleFaults(now time.Time) map[podModule]account.FailureSeries {
 	return faults
 }
 
-// moduleSuccesses returns when each module last answered the check of any integration.
-func (m Mount) moduleSuccesses() map[podModule]time.Time {
+// lastSuccessByModule returns when each module last answered the check of any integration.
+func (m Mount) lastSuccessByModule() map[podModule]time.Time {
 	successes := map[podModule]time.Time{}
 	for _, s := range m.Statuses {
 		for code, module := range s.Modules {

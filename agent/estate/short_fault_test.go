@@ -17,11 +17,11 @@ func TestTransientFaultIntegrations(t *testing.T) {
 			Reason:      account.ReasonModuleError,
 			StateSince:  ago(first),
 			LastSuccess: ago(last),
-			Modules:     map[string]estate.Module{module: {Result: "error"}},
+			Modules:     map[string]estate.ModuleFinding{module: {Result: "error"}},
 		}
 	}
 	passed := func(minutes int) estate.Status {
-		return estate.Status{LastSuccess: ago(minutes), Modules: map[string]estate.Module{"AP": {Result: "empty"}}}
+		return estate.Status{LastSuccess: ago(minutes), Modules: map[string]estate.ModuleFinding{"AP": {Result: "empty"}}}
 	}
 	once := failed("AP", 0, 0)
 	onOtherPod := failed("AP", 9, 9)
@@ -42,7 +42,7 @@ func TestTransientFaultIntegrations(t *testing.T) {
 		"a start from a clock that was ahead": {[]estate.Status{failed("AP", -9000, 0)}, false},
 	} {
 		row.statuses[0].Name = "judged"
-		if got := (estate.Mount{Statuses: row.statuses}).TransientFaultIntegrations(now)["judged"]; got != row.short {
+		if got := (estate.Mount{Statuses: row.statuses}).TransientModuleFaultsByName(now)["judged"]; got != row.short {
 			t.Errorf("%s: the fault may be short: got %t, want %t", name, got, row.short)
 		}
 	}

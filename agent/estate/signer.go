@@ -56,7 +56,7 @@ func (m Mount) EligibleSigners(status *Status) (signers []Signer) {
 		}
 
 		// If one pod already uses the signer, another may do so only if allowed_server_hosts lists its exact host.
-		settings.FirstPodURL = m.podOfSigner(s.Name, status.ServerURL)
+		settings.FirstAcceptingPodURL = m.podOfSigner(s.Name, status.ServerURL)
 		if settings.CheckAddressAllowed(status.ServerURL) == nil {
 			signers = append(signers, s)
 		}
@@ -176,8 +176,8 @@ func (m Mount) SignerSeverities(now time.Time) map[string]account.Severity {
 	return all
 }
 
-// IntegrationsBySigner returns the number of the mount's integrations that use each signer.
-func (m Mount) IntegrationsBySigner() map[string]int {
+// IntegrationCountBySigner returns the number of the mount's integrations that use each signer.
+func (m Mount) IntegrationCountBySigner() map[string]int {
 	counts := map[string]int{}
 	for _, status := range m.Statuses {
 		if signer := status.SignerName(); signer != "" {

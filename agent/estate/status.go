@@ -50,16 +50,16 @@ type Status struct {
 
 	// Held means that the lockout guard held the logins when the engine sent the status. The hold may have expired since, which HeldAt
 	// takes into account.
-	Held                   bool                  `json:"held"`
-	HeldUntil              *time.Time            `json:"held_until"`
-	RefusedLogins          int                   `json:"refused_logins"`
-	AttemptsBeforeLockout  *int                  `json:"attempts_left"`
-	ForeignFailedLogins    *int                  `json:"foreign_failed_logins"`
-	InconclusiveCheckCount int                   `json:"consecutive_failures"`
-	RotationPhase          account.RotationPhase `json:"rotation_phase"`
-	RotationError          string                `json:"last_rotation_error"`
-	Modules                map[string]Module     `json:"modules"`
-	Warnings               []string              `json:"warnings"`
+	Held                   bool                     `json:"held"`
+	HeldUntil              *time.Time               `json:"held_until"`
+	RefusedLogins          int                      `json:"refused_logins"`
+	AttemptsBeforeLockout  *int                     `json:"attempts_left"`
+	ForeignFailedLogins    *int                     `json:"foreign_failed_logins"`
+	InconclusiveCheckCount int                      `json:"consecutive_failures"`
+	RotationPhase          account.RotationPhase    `json:"rotation_phase"`
+	RotationError          string                   `json:"last_rotation_error"`
+	Modules                map[string]ModuleFinding `json:"modules"`
+	Warnings               []string                 `json:"warnings"`
 
 	// PasswordRefused means that Oracle refused the last login with the stored password, whatever the state.
 	PasswordRefused bool `json:"password_refused"`
@@ -137,14 +137,16 @@ func (s Status) ApplicationsFollowRotations() bool {
 	return !s.RotationOff() && (s.Standby != nil || s.NextRotation != nil || s.LastRotation != nil)
 }
 
-// PausedAt reports whether the integration's checks are paused at the given time, whatever its state.
-func (s Status) PausedAt(at time.Time) bool { return s.PausedUntil != nil && at.Before(*s.PausedUntil) }
+// IsPausedAt reports whether the integration's checks are paused at the given time, whatever its state.
+func (s Status) IsPausedAt(at time.Time) bool {
+	return s.PausedUntil != nil && at.Before(*s.PausedUntil)
+}
 
 // PlannedChangeTimeout is how long a planned change may take before people are alerted. The Prometheus rules use the same value.
 const PlannedChangeTimeout = 15 * time.Minute
 
 // InPlannedChange reports whether the integration is both disabled and paused, as it is during change-password.
-func (s Status) InPlannedChange(now time.Time) bool { return s.Disabled && s.PausedAt(now) }
+func (s Status) InPlannedChange(now time.Time) bool { return s.Disabled && s.IsPausedAt(now) }
 
 // DisabledOnPurpose reports whether the integration's problem is that somebody has disabled it or its signer in Vault.
 func (s Status) DisabledOnPurpose() bool {
@@ -206,18 +208,18 @@ func (c RolesChange) String() string {
 	return strings.Join(parts, "; ")
 }
 
-// Module is the result of probing one finance module.
-type Module struct {
+// ModuleFinding is the result of probing one finance module.
+type ModuleFinding struct {
 	Result         string `json:"result"` // accessible, empty, forbidden, not_found or error
 	HTTPStatus     int    `json:"http_status"`
 	ProbedResource string `json:"probe"`
 }
 
 // Accessible reports whether the user has access to the module, even if it returned no rows.
-func (m Module) Accessible() bool { return m.Result == "accessible" || m.Result == "empty" }
+func (m ModuleFinding) Accessible() bool { return m.Result == "accessible" || m.Result == "empty" }
 
-// ReadStatus parses a status from the status, check, rotate or report path. It uses name if the JSON contains none.
-func ReadStatus(mount, name string, raw []byte) (Status, error) {
+// ParseStatus parses a status from the status, check, rotate or report path. It uses name if the JSON contains none.
+func ParseStatus(mount, name string, raw []byte) (Status, error) {
 	status := Status{Mount: mount, Name: name}
 	if err := json.Unmarshal(raw, &status); err != nil {
 		return Status{}, fmt.Errorf("read the status of %s/%s: %w", mount, name, err)

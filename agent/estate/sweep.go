@@ -10,18 +10,18 @@ import (
 
 // SweepProgress holds the results of a sweep so far, or the plan of a dry run.
 type SweepProgress struct {
-	Mount     string        `json:"-"`
-	Due       int           `json:"due"`
-	Checked   int           `json:"checked"`
-	Rotated   int           `json:"rotated"`
-	Skipped   int           `json:"skipped"`
-	Failed    int           `json:"failed"` // checks that could not be run or stored, and failed rotations
-	Remaining int           `json:"remaining"`
-	Results   []SweepResult `json:"results"`
+	Mount     string       `json:"-"`
+	Due       int          `json:"due"`
+	Checked   int          `json:"checked"`
+	Rotated   int          `json:"rotated"`
+	Skipped   int          `json:"skipped"`
+	Failed    int          `json:"failed"` // checks that could not be run or stored, and failed rotations
+	Remaining int          `json:"remaining"`
+	Results   []SweptEntry `json:"results"`
 }
 
-// SweepResult is a sweep's action on one integration or directory.
-type SweepResult struct {
+// SweptEntry is a sweep's action on one integration or directory.
+type SweptEntry struct {
 	Name     string        `json:"name"`   // directories have the prefix "directory/"
 	Action   string        `json:"action"` // check, rotate or skip
 	State    account.State `json:"state"`
@@ -29,8 +29,8 @@ type SweepResult struct {
 	DueSince *time.Time    `json:"due_since"`
 }
 
-// ReadProgress parses the data of a response from a mount's sweep path.
-func ReadProgress(mount string, data []byte) (SweepProgress, error) {
+// ParseSweepProgress parses the data of a response from a mount's sweep path.
+func ParseSweepProgress(mount string, data []byte) (SweepProgress, error) {
 	progress := SweepProgress{Mount: mount}
 	if err := json.Unmarshal(data, &progress); err != nil {
 		return SweepProgress{}, fmt.Errorf("read what the sweep of %s returned: %w", mount, err)

@@ -94,8 +94,8 @@ func MigrationSteps() []MigrationStep {
 	return []MigrationStep{StepUnknown, StepEnable, StepSigner, StepToken, StepVerify, StepReaders, StepWait, StepRemove, StepDone}
 }
 
-// NextStep returns the next step in the integration's migration to tokens.
-func (s Status) NextStep(now time.Time) MigrationStep {
+// NextMigrationStep returns the next step in the integration's migration to tokens.
+func (s Status) NextMigrationStep(now time.Time) MigrationStep {
 	switch {
 	case s.Access == "":
 		return StepUnknown

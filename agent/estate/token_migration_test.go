@@ -79,7 +79,7 @@ func TestNextStep(t *testing.T) {
 		"disabled":              {estate.Status{Access: account.AccessToken, Token: works, Disabled: true}, estate.StepEnable},
 		"no password":           {estate.Status{Access: account.AccessToken, Token: works}, estate.StepDone},
 	} {
-		got := row.status.NextStep(now)
+		got := row.status.NextMigrationStep(now)
 		reached[got] = true
 		if got != row.want {
 			t.Errorf("%s: got %q, want %q", name, got, row.want)

@@ -62,19 +62,19 @@ func (e Event) changes(fields ...string) bool {
 
 // Summary describes the export of one mount.
 type Summary struct {
-	Mount         string    `json:"mount"`
-	From          time.Time `json:"from"`
-	To            time.Time `json:"to"`
-	Generated     time.Time `json:"generated_time"`
-	CompleteSince time.Time `json:"record_complete_since"`
-	Complete      bool      `json:"record_covers_period"`
-	Events        int       `json:"events"`
-	Compliant     int       `json:"compliant"`
-	NotCompliant  int       `json:"not_compliant"`
-	Unknown       int       `json:"unknown"`
-	Gaps          Gaps      `json:"gaps,omitempty"` // the gaps that overlap the period
-	Damaged       int       `json:"damaged_events"`
-	NotRecorded   []string  `json:"not_recorded"` // what the engine cannot see
+	Mount            string    `json:"mount"`
+	From             time.Time `json:"from"`
+	To               time.Time `json:"to"`
+	Generated        time.Time `json:"generated_time"`
+	CompleteSince    time.Time `json:"record_complete_since"`
+	Complete         bool      `json:"record_covers_period"`
+	Events           int       `json:"events"`
+	Compliant        int       `json:"compliant"`
+	NotCompliant     int       `json:"not_compliant"`
+	Unknown          int       `json:"unknown"`
+	Gaps             Gaps      `json:"gaps,omitempty"` // the gaps that overlap the period
+	Damaged          int       `json:"damaged_events"`
+	AuditLimitations []string  `json:"not_recorded"` // what the engine cannot see
 }
 
 // An Exporter exports the audit record and the inventory of some mounts.
@@ -89,7 +89,7 @@ type Exporter struct {
 func (x Exporter) Write(ctx context.Context, open func(name string) io.Writer) ([]Summary, error) {
 	document := bufio.NewWriter(open(jsonFile))
 	fmt.Fprintf(document, `{"schema": %q`, Schema)
-	events := newTable[Event](bufio.NewWriter(open(eventsFile)), document, "events")
+	events := newTableWriter[Event](bufio.NewWriter(open(eventsFile)), document, "events")
 	var summaries []Summary
 	var users []User
 	for _, mount := range x.Mounts {
@@ -103,8 +103,8 @@ func (x Exporter) Write(ctx context.Context, open func(name string) io.Writer) (
 
 	err := cmp.Or(
 		events.close(),
-		newTable[User](bufio.NewWriter(open(inventoryFile)), document, "inventory").close(users...),
-		newTable[Summary](bufio.NewWriter(open(summaryFile)), document, "summary").close(summaries...),
+		newTableWriter[User](bufio.NewWriter(open(inventoryFile)), document, "inventory").close(users...),
+		newTableWriter[Summary](bufio.NewWriter(open(summaryFile)), document, "summary").close(summaries...),
 	)
 
 	fmt.Fprintln(document, "}")
@@ -112,7 +112,7 @@ func (x Exporter) Write(ctx context.Context, open func(name string) io.Writer) (
 }
 
 // writeMount writes the events of one mount that lie in the period, and returns the mount's summary and inventory.
-func (x Exporter) writeMount(ctx context.Context, mount estate.Mount, events *table[Event]) (Summary, []User, error) {
+func (x Exporter) writeMount(ctx context.Context, mount estate.Mount, events *tableWriter[Event]) (Summary, []User, error) {
 	// The first page says since when the record is complete, which is where the period begins by default.
 	record := pager{engine: x.Engine, mount: mount.Path, limit: maxPageSize}
 	page, err := record.read(ctx, "")
@@ -133,12 +133,12 @@ func (x Exporter) writeMount(ctx context.Context, mount estate.Mount, events *ta
 	}
 
 	s := Summary{
-		Mount:         mount.Path,
-		From:          period.From,
-		To:            period.To,
-		Generated:     mount.ReportGeneratedAt,
-		CompleteSince: page.CompleteSince,
-		NotRecorded:   auditLimitationTexts(),
+		Mount:            mount.Path,
+		From:             period.From,
+		To:               period.To,
+		Generated:        mount.ReportGeneratedAt,
+		CompleteSince:    page.CompleteSince,
+		AuditLimitations: auditLimitationTexts(),
 	}
 	inventory := newComplianceCalculator(period, s.CompleteSince, schedules)
 	dayOfRecord := func(at time.Time) int { return max(0, int(at.Sub(s.CompleteSince).Hours()/24)) + 1 }
@@ -172,7 +172,7 @@ func (x Exporter) writeMount(ctx context.Context, mount estate.Mount, events *ta
 }
 
 // writeEvents writes those of a mount's events that lie in the period, and returns their number.
-func writeEvents(to *table[Event], events []Event, mount string, period Period) (written int, err error) {
+func writeEvents(to *tableWriter[Event], events []Event, mount string, period Period) (written int, err error) {
 	for _, e := range events {
 		if !period.contains(e.Time) {
 			continue
@@ -221,7 +221,7 @@ const (
 	minPageSize = 10
 )
 
-type page struct {
+type auditEventPage struct {
 	Events        []Event   `json:"events"`
 	Damaged       int       `json:"damaged"`
 	Next          string    `json:"next"`
@@ -237,9 +237,9 @@ type pager struct {
 
 // read returns the page that follows the cursor. After a server error it retries with smaller pages, because Vault fails a request if the
 // response is too large for its audit log, as can happen with syslog.
-func (p *pager) read(ctx context.Context, after string) (page, error) {
+func (p *pager) read(ctx context.Context, after string) (auditEventPage, error) {
 	for ; ; p.limit /= 10 {
-		var next page
+		var next auditEventPage
 		err := p.engine.Read(ctx, p.mount, "audit", url.Values{"after": {after}, "limit": {strconv.Itoa(p.limit)}}, &next)
 		if err == nil && next.CompleteSince.IsZero() {
 			err = errors.New("the audit record has not started yet: try again in a minute")

@@ -45,9 +45,9 @@ func (f fakeEngine) Read(_ context.Context, _, _ string, query url.Values, out a
 	case *schedule:
 		*out = f.schedule
 
-	case *page:
+	case *auditEventPage:
 		i, _ := strconv.Atoi(query.Get("after"))
-		*out = page{CompleteSince: day(0), Damaged: f.damaged}
+		*out = auditEventPage{CompleteSince: day(0), Damaged: f.damaged}
 		if i < len(f.events) {
 			out.Events, out.Next = f.events[i:i+1], strconv.Itoa(i+1)
 		}
@@ -62,7 +62,7 @@ func (f fakeEngine) Read(_ context.Context, _, _ string, query url.Values, out a
 // exportOf returns an export of the integration "gl", whose password was set on a day. more overrides members of its status.
 func exportOf(t *testing.T, f fakeEngine, period Period, set int, more string) Exporter {
 	t.Helper()
-	status, err := estate.ReadStatus("m", "gl", fmt.Appendf(nil, `{"state":"ok","policy":"p","password_set_time":%q,"rules":{"password_max_age":%d}%s}`,
+	status, err := estate.ParseStatus("m", "gl", fmt.Appendf(nil, `{"state":"ok","policy":"p","password_set_time":%q,"rules":{"password_max_age":%d}%s}`,
 		day(set).Format(time.RFC3339), 90*daySeconds, more))
 	if err != nil {
 		t.Fatal(err)

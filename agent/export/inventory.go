@@ -13,37 +13,37 @@ import (
 // User is a row of the inventory: an Oracle user that an integration had during the period.
 // Add fields at the end to keep the CSV column order.
 type User struct {
-	Mount              string           `json:"mount"`
-	Name               string           `json:"name"`
-	Username           string           `json:"username"`
-	StandbyUsername    string           `json:"standby_username,omitempty"`
-	ServerURL          string           `json:"server_url"`
-	Owner              string           `json:"owner,omitempty"`
-	Description        string           `json:"description,omitempty"`
-	Policy             string           `json:"policy"`
-	Compliance         Verdict          `json:"compliance"`
-	ComplianceReason   ComplianceReason `json:"compliance_reason"`
-	JudgedFrom         time.Time        `json:"judged_from"`
-	JudgedTo           time.Time        `json:"judged_to"`
-	CompleteSince      time.Time        `json:"record_complete_since"`
-	OldestPasswordDays int              `json:"oldest_password_days"`
-	Rotations          int              `json:"rotations"`
-	FailedRotations    int              `json:"failed_rotations"`
-	RoleChanges        int              `json:"role_changes"`
-	Created            time.Time        `json:"created_time,omitzero"`
-	Deleted            time.Time        `json:"deleted_time,omitzero"`
+	Mount                string           `json:"mount"`
+	Name                 string           `json:"name"`
+	Username             string           `json:"username"`
+	StandbyUsername      string           `json:"standby_username,omitempty"`
+	ServerURL            string           `json:"server_url"`
+	Owner                string           `json:"owner,omitempty"`
+	Description          string           `json:"description,omitempty"`
+	Policy               string           `json:"policy"`
+	Compliance           Verdict          `json:"compliance"`
+	ComplianceReason     ComplianceReason `json:"compliance_reason"`
+	JudgedFrom           time.Time        `json:"judged_from"`
+	JudgedTo             time.Time        `json:"judged_to"`
+	CompleteSince        time.Time        `json:"record_complete_since"`
+	OldestPasswordDays   int              `json:"oldest_password_days"`
+	Rotations            int              `json:"rotations"`
+	FailedRotations      int              `json:"failed_rotations"`
+	RoleChanges          int              `json:"role_changes"`
+	IntegrationCreatedAt time.Time        `json:"created_time,omitzero"`
+	IntegrationDeletedAt time.Time        `json:"deleted_time,omitzero"`
 
 	// The next fields describe the time of the export. They are empty if the integration no longer has the user.
-	State         account.State      `json:"state,omitempty"`
-	Access        account.AccessKind `json:"access,omitempty"`
-	AutoRotate    bool               `json:"auto_rotate"`
-	PasswordSetAt time.Time          `json:"password_set_time,omitzero"`
-	MaxAgeDays    int64              `json:"password_max_age_days"`
-	LastRotation  time.Time          `json:"last_rotation_time,omitzero"`
-	Directory     string             `json:"directory,omitempty"`
-	Signer        string             `json:"signer,omitempty"`
-	Roles         []string           `json:"roles,omitempty"`
-	Invalidated   bool               `json:"password_invalidated"`
+	State               account.State      `json:"state,omitempty"`
+	Access              account.AccessKind `json:"access,omitempty"`
+	AutoRotate          bool               `json:"auto_rotate"`
+	PasswordSetAt       time.Time          `json:"password_set_time,omitzero"`
+	MaxAgeDays          int64              `json:"password_max_age_days"`
+	LastRotation        time.Time          `json:"last_rotation_time,omitzero"`
+	Directory           string             `json:"directory,omitempty"`
+	Signer              string             `json:"signer,omitempty"`
+	Roles               []string           `json:"roles,omitempty"`
+	PasswordInvalidated bool               `json:"password_invalidated"`
 
 	// LeftIntegrationAt is when the integration stopped using the user. It is zero if the user stayed until the integration was deleted, or
 	// is still in use.
@@ -59,33 +59,33 @@ type User struct {
 
 // A complianceCalculator computes the compliance of one mount's users from audit events. It does no I/O and retains only policy events and gaps.
 type complianceCalculator struct {
-	period        Period
-	completeSince time.Time
-	schedules     map[string]account.RotationSchedule // the current schedule of each policy, by name
+	period             Period
+	auditCompleteSince time.Time
+	schedules          map[string]account.RotationSchedule // the current schedule of each policy, by name
 
-	policyChanges      map[string][]Event   // by policy, oldest first
-	latest             map[string]*timeline // the newest timeline for each name; a name can be reused after a deletion
-	timelines          []*timeline
-	gaps               Gaps // the gaps that overlap the period; the missing events may have concerned any integration
-	hasUnreadableEvent bool // an event could not be read, and may have concerned any integration
+	policyChanges        map[string][]Event                   // by policy, oldest first
+	latestTimelineByName map[string]*integrationAuditTimeline // the newest timeline for each name; a name can be reused after a deletion
+	timelines            []*integrationAuditTimeline
+	gaps                 Gaps // the gaps that overlap the period; the missing events may have concerned any integration
+	hasUnreadableEvent   bool // an event could not be read, and may have concerned any integration
 }
 
 func newComplianceCalculator(period Period, completeSince time.Time, schedules map[string]account.RotationSchedule) *complianceCalculator {
 	return &complianceCalculator{
-		period:        period,
-		completeSince: completeSince,
-		schedules:     schedules,
-		policyChanges: map[string][]Event{},
-		latest:        map[string]*timeline{},
+		period:               period,
+		auditCompleteSince:   completeSince,
+		schedules:            schedules,
+		policyChanges:        map[string][]Event{},
+		latestTimelineByName: map[string]*integrationAuditTimeline{},
 	}
 }
 
-func (v *complianceCalculator) ensureTimeline(name string) *timeline {
-	if v.latest[name] == nil {
-		v.latest[name] = &timeline{name: name}
-		v.timelines = append(v.timelines, v.latest[name])
+func (v *complianceCalculator) ensureTimeline(name string) *integrationAuditTimeline {
+	if v.latestTimelineByName[name] == nil {
+		v.latestTimelineByName[name] = &integrationAuditTimeline{name: name}
+		v.timelines = append(v.timelines, v.latestTimelineByName[name])
 	}
-	return v.latest[name]
+	return v.latestTimelineByName[name]
 }
 
 // addPage processes the next audit events. The inventory replays events up to now, when the statuses were read, and ends with those statuses.
@@ -109,7 +109,7 @@ func (v *complianceCalculator) applyEvent(e Event) {
 		v.policyChanges[e.EntryName] = append(v.policyChanges[e.EntryName], e)
 	case e.EntryType == "integration":
 		if e.Kind == account.AuditCreate {
-			delete(v.latest, e.EntryName)
+			delete(v.latestTimelineByName, e.EntryName)
 		}
 		v.addTo(v.ensureTimeline(e.EntryName), e)
 	}
@@ -119,10 +119,10 @@ func (v *complianceCalculator) applyEvent(e Event) {
 // turns off the comparison of credential_version: a status that was read late may already show the event's version, which would look like
 // missing events.
 func (v *complianceCalculator) addEventNewerThanStatus(e Event) {
-	if t := v.latest[e.EntryName]; e.Kind == account.AuditGap {
+	if t := v.latestTimelineByName[e.EntryName]; e.Kind == account.AuditGap {
 		v.applyEvent(e)
 	} else if t != nil && e.EntryType == "integration" {
-		t.version = 0
+		t.credentialVersion = 0
 	}
 }
 
@@ -133,21 +133,21 @@ func (v *complianceCalculator) addGap(gap account.AuditRecordGap) {
 }
 
 // recordVersionGap records a gap if credential_version has grown by more than allowedGrowth since the last event.
-func (v *complianceCalculator) recordVersionGap(t *timeline, version, allowedGrowth int64, at time.Time) {
-	if t.version > 0 && version > t.version+allowedGrowth {
-		v.addGap(account.AuditRecordGap{From: t.versionTime, To: at, Reason: account.GapEventsMissing})
+func (v *complianceCalculator) recordVersionGap(t *integrationAuditTimeline, version, allowedGrowth int64, at time.Time) {
+	if t.credentialVersion > 0 && version > t.credentialVersion+allowedGrowth {
+		v.addGap(account.AuditRecordGap{From: t.credentialVersionSeenAt, To: at, Reason: account.GapEventsMissing})
 	}
 	if version > 0 {
-		t.version = version
-		t.versionTime = at
+		t.credentialVersion = version
+		t.credentialVersionSeenAt = at
 	}
 }
 
 // addTo applies an integration's event to the timeline t, and then to the row of the user that the event names.
-func (v *complianceCalculator) addTo(t *timeline, e Event) {
+func (v *complianceCalculator) addTo(t *integrationAuditTimeline, e Event) {
 	switch e.Kind {
 	case account.AuditCreate:
-		t.begin(e)
+		t.startFromCreationEvent(e)
 	case account.AuditChange, account.AuditRotation, account.AuditDelete:
 		v.addChange(t, e)
 	default: // other kinds change no stored password
@@ -161,7 +161,7 @@ func (v *complianceCalculator) addTo(t *timeline, e Event) {
 
 // ensureUserRow adds a row for the user that an event names, if the user has none and the event lists the integration's users or records a
 // change of roles. For an invalidation that lists the users, it always judges the time up to the event.
-func (v *complianceCalculator) ensureUserRow(t *timeline, e Event) {
+func (v *complianceCalculator) ensureUserRow(t *integrationAuditTimeline, e Event) {
 	hasRow := t.findLatestRow(e.Username) != nil
 	listsUsers := e.Before != nil && len(e.Before.Users) > 0
 
@@ -196,7 +196,7 @@ func (v *complianceCalculator) addToRow(r *userRowBuilder, e Event) {
 
 // addChange processes the event of a change, a rotation or a deletion. It evaluates compliance up to the event, and then applies the event to
 // the timeline.
-func (v *complianceCalculator) addChange(t *timeline, e Event) {
+func (v *complianceCalculator) addChange(t *integrationAuditTimeline, e Event) {
 	// Only a new password or user raises credential_version, and only by one. Any other increase shows that events are missing.
 	version, _ := e.CredentialVersion.Int64() // zero if the event has none
 	var allowedGrowth int64
@@ -232,7 +232,7 @@ func (v *complianceCalculator) addChange(t *timeline, e Event) {
 
 // applyFactsAndJudge evaluates compliance for the interval [t.judgedUntil, until], where facts describe the end of the interval and may be
 // nil. It splits the interval at each policy change, so that each part is checked against the limits in effect at the time.
-func (v *complianceCalculator) applyFactsAndJudge(t *timeline, facts *account.PasswordAuditFacts, rotated string, until time.Time) {
+func (v *complianceCalculator) applyFactsAndJudge(t *integrationAuditTimeline, facts *account.PasswordAuditFacts, rotated string, until time.Time) {
 	users := t.factsPerUser(facts, rotated)
 	t.updateActiveUsers(users)
 	if facts == nil {
@@ -241,7 +241,7 @@ func (v *complianceCalculator) applyFactsAndJudge(t *timeline, facts *account.Pa
 	}
 
 	t.serverURL = cmp.Or(facts.ServerURL, t.serverURL)
-	for i, r := range t.active {
+	for i, r := range t.activeUserRows {
 		r.updatePasswordFacts(users[i], t.allPasswordsStoredSince)
 		r.Policy = facts.Policy
 	}
@@ -306,14 +306,14 @@ func mergeStandbyVerdict(rows []User) {
 }
 
 // setComplianceVerdict gives a row its verdict, and reports whether the integration had the user during the period.
-func (v *complianceCalculator) setComplianceVerdict(t *timeline, r *userRowBuilder) bool {
-	r.Created = t.created
-	r.Deleted = t.deleted
-	r.CompleteSince = v.completeSince
+func (v *complianceCalculator) setComplianceVerdict(t *integrationAuditTimeline, r *userRowBuilder) bool {
+	r.IntegrationCreatedAt = t.created
+	r.IntegrationDeletedAt = t.deleted
+	r.CompleteSince = v.auditCompleteSince
 	r.JudgedFrom = clock.Later(r.joinedIntegrationAt, v.period.From)
 	r.JudgedTo = clock.Earlier(cmp.Or(r.LeftIntegrationAt, t.deleted, v.period.To), v.period.To)
 	vanished := !t.existsAtExport && t.deleted.IsZero()
-	if r.JudgedFrom.Before(v.completeSince) || v.hasUnreadableEvent || vanished || v.gaps.overlap(r.JudgedFrom, r.JudgedTo) {
+	if r.JudgedFrom.Before(v.auditCompleteSince) || v.hasUnreadableEvent || vanished || v.gaps.overlap(r.JudgedFrom, r.JudgedTo) {
 		r.ComplianceReason = graver(r.ComplianceReason, RecordIncomplete)
 	}
 
@@ -324,7 +324,7 @@ func (v *complianceCalculator) setComplianceVerdict(t *timeline, r *userRowBuild
 }
 
 // addStatus evaluates compliance from an integration's last event until now, and copies its status into the rows of its present users.
-func (v *complianceCalculator) addStatus(t *timeline, status estate.Status, now time.Time) {
+func (v *complianceCalculator) addStatus(t *integrationAuditTimeline, status estate.Status, now time.Time) {
 	v.recordVersionGap(t, status.CredentialVersion, 0, now)
 	v.applyFactsAndJudge(t, v.factsOf(status), "", now)
 	t.existsAtExport = true
@@ -337,11 +337,11 @@ func (v *complianceCalculator) addStatus(t *timeline, status estate.Status, now 
 	}
 
 	for i, a := range status.Accounts() {
-		t.active[i].fillFromStatus(status, a)
+		t.activeUserRows[i].fillFromStatus(status, a)
 	}
-	t.active[0].Invalidated = status.PasswordInvalidated
+	t.activeUserRows[0].PasswordInvalidated = status.PasswordInvalidated
 	if status.Standby != nil {
-		t.active[0].StandbyUsername = status.Standby.Username
+		t.activeUserRows[0].StandbyUsername = status.Standby.Username
 	}
 }
 

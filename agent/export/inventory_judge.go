@@ -12,28 +12,28 @@ import (
 
 // judge evaluates compliance for the interval [t.judgedUntil, until], and advances t.judgedUntil. The limits are those that the policy had in
 // the interval, or nil if they are unknown.
-func (v *complianceCalculator) judge(t *timeline, limits *account.PasswordAuditFacts, until time.Time) {
+func (v *complianceCalculator) judge(t *integrationAuditTimeline, limits *account.PasswordAuditFacts, until time.Time) {
 	if limits != nil && limits.RotationSchedule != t.schedule {
 		t.schedule = limits.RotationSchedule
 		t.scheduleStart = t.judgedUntil
 	}
 
 	// Each row gets the last URL that the pod had in the period. If none is known, it gets the first URL known after the period.
-	for _, r := range t.active {
+	for _, r := range t.activeUserRows {
 		if t.judgedUntil.Before(v.period.To) || r.ServerURL == "" {
 			r.ServerURL = t.serverURL
 		}
 	}
 
 	// Evaluate only the part of the interval that is within the period and for which the audit record is complete.
-	start := clock.Later(t.judgedUntil, clock.Later(v.period.From, v.completeSince))
+	start := clock.Later(t.judgedUntil, clock.Later(v.period.From, v.auditCompleteSince))
 	end := clock.Earlier(until, v.period.To)
 	t.judgedUntil = until
 	if end.Before(start) || !start.Before(v.period.To) {
 		return
 	}
 
-	for _, r := range t.active {
+	for _, r := range t.activeUserRows {
 		if limits == nil {
 			r.ComplianceReason = graver(r.ComplianceReason, RecordIncomplete)
 			continue
@@ -54,14 +54,14 @@ func (v *complianceCalculator) judge(t *timeline, limits *account.PasswordAuditF
 }
 
 // judgeSchedule compares the time for which applications have had the current password with the rotation schedule.
-func (v *complianceCalculator) judgeSchedule(t *timeline, end time.Time) ComplianceReason {
-	p := t.active[0].password
+func (v *complianceCalculator) judgeSchedule(t *integrationAuditTimeline, end time.Time) ComplianceReason {
+	p := t.activeUserRows[0].password
 	// Earlier releases did not record FirstStoredAt. Without it, estimate since when applications have had the password.
 	since := cmp.Or(p.FirstStoredAt, clock.Later(p.SetTime, t.passwordServedSince))
 	switch {
 	case p.SetTime.IsZero() || p.Retired || p.ClientSecret || t.schedule == account.RotationSchedule{}:
 		return NoPassword // no schedule applies; the least serious reason leaves the row's verdict unchanged
-	case overdue(t.schedule, t.scheduleStart, clock.Later(since, v.completeSince), end):
+	case overdue(t.schedule, t.scheduleStart, clock.Later(since, v.auditCompleteSince), end):
 		return RotationOverdue
 	case overdue(t.schedule, t.scheduleStart, since, end): // looks overdue, but the audit record starts too late to prove it
 		return RecordIncomplete

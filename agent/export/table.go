@@ -14,15 +14,15 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// A table writes structs both as the rows of a CSV file and as the elements of a JSON array. The JSON tags name the columns, so the
+// A tableWriter writes structs both as the rows of a CSV file and as the elements of a JSON array. The JSON tags name the columns, so the
 // two formats cannot differ. Write errors need no check, because a bufio.Writer returns its first error from Flush.
-type table[Row any] struct {
+type tableWriter[Row any] struct {
 	csv, json *bufio.Writer
-	rows      int
+	rowCount  int
 }
 
-// newTable writes the CSV header and opens a JSON array under the given key. The caller must have opened the enclosing JSON object.
-func newTable[Row any](csv, json *bufio.Writer, member string) *table[Row] {
+// newTableWriter writes the CSV header and opens a JSON array under the given key. The caller must have opened the enclosing JSON object.
+func newTableWriter[Row any](csv, json *bufio.Writer, member string) *tableWriter[Row] {
 	var header []string
 	for field := range reflect.TypeFor[Row]().Fields() {
 		if name, _, _ := strings.Cut(field.Tag.Get("json"), ","); field.Type.Kind() != reflect.Pointer {
@@ -31,17 +31,17 @@ func newTable[Row any](csv, json *bufio.Writer, member string) *table[Row] {
 	}
 	fmt.Fprintf(csv, "\uFEFF%s\r\n", strings.Join(header, ",")) // Excel reads UTF-8 only after a byte-order mark
 	fmt.Fprintf(json, ",\n%q: [", member)
-	return &table[Row]{csv: csv, json: json}
+	return &tableWriter[Row]{csv: csv, json: json}
 }
 
-func (t *table[Row]) write(row Row) error {
+func (t *tableWriter[Row]) write(row Row) error {
 	data, err := json.Marshal(row)
 	if err != nil {
 		return err
 	}
 
-	t.rows++
-	if t.rows > 1 {
+	t.rowCount++
+	if t.rowCount > 1 {
 		fmt.Fprint(t.json, ",")
 	}
 
@@ -59,7 +59,7 @@ func (t *table[Row]) write(row Row) error {
 }
 
 // close writes the last rows and ends the table.
-func (t *table[Row]) close(rows ...Row) error {
+func (t *tableWriter[Row]) close(rows ...Row) error {
 	for _, row := range rows {
 		if err := t.write(row); err != nil {
 			return err

@@ -9,14 +9,14 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// A timeline tracks the users and passwords of one integration, from its creation to its deletion, while its audit events are replayed.
-type timeline struct {
+// An integrationAuditTimeline tracks the users and passwords of one integration, from its creation to its deletion, while its audit events are replayed.
+type integrationAuditTimeline struct {
 	name             string
 	created, deleted time.Time
 	existsAtExport   bool // the integration exists at the time of the export
 
-	userRows []*userRowBuilder // a row for each time that a user joined the integration
-	active   []*userRowBuilder // the users at judgedUntil: the current one, and then a pair's standby
+	userRows       []*userRowBuilder // a row for each time that a user joined the integration
+	activeUserRows []*userRowBuilder // the users at judgedUntil: the current one, and then a pair's standby
 
 	judgedUntil         time.Time // compliance has been evaluated up to this time
 	passwordServedSince time.Time // when applications first got the current password; zero if no audit event shows that
@@ -24,8 +24,8 @@ type timeline struct {
 	schedule      account.RotationSchedule // the rotation schedule in effect when compliance was last evaluated
 	scheduleStart time.Time
 
-	version     int64 // the credential_version of the last event that had one, or zero
-	versionTime time.Time
+	credentialVersion       int64 // the credential_version of the last event that had one, or zero
+	credentialVersionSeenAt time.Time
 
 	// The remaining fields are inferred from the events, for use where earlier releases of the engine did not record these facts.
 	username, serverURL     string
@@ -51,21 +51,21 @@ type trackedPassword struct {
 	replacedByOperatorAt     time.Time // when an operator's write replaced the password; zero if none did
 }
 
-// begin starts the timeline with the event that created the integration.
-func (t *timeline) begin(e Event) {
+// startFromCreationEvent starts the timeline with the event that created the integration.
+func (t *integrationAuditTimeline) startFromCreationEvent(e Event) {
 	t.created = e.Time
 	t.judgedUntil = e.Time
 	t.passwordServedSince = e.Time
 	t.allPasswordsStoredSince = e.Time
 	t.username = e.Username
 	t.serverURL = e.ServerURL
-	t.version, _ = e.CredentialVersion.Int64()
-	t.versionTime = e.Time
+	t.credentialVersion, _ = e.CredentialVersion.Int64()
+	t.credentialVersionSeenAt = e.Time
 }
 
 // factsPerUser returns the facts about each user of the integration. Facts that earlier releases recorded name no user and, for a pair, describe
 // only the older password. factsPerUser copies such facts to each known user: the current one, the one named by rotated, and the active ones.
-func (t *timeline) factsPerUser(facts *account.PasswordAuditFacts, rotated string) (users []account.UserAuditFacts) {
+func (t *integrationAuditTimeline) factsPerUser(facts *account.PasswordAuditFacts, rotated string) (users []account.UserAuditFacts) {
 	if facts != nil && len(facts.Users) > 0 {
 		return facts.Users
 	}
@@ -81,7 +81,7 @@ func (t *timeline) factsPerUser(facts *account.PasswordAuditFacts, rotated strin
 	}
 
 	names := []string{t.username, rotated}
-	for _, r := range t.active {
+	for _, r := range t.activeUserRows {
 		names = append(names, r.Username)
 	}
 
@@ -102,27 +102,27 @@ func samePod(a, b string) bool { return account.IDOf("", a) == account.IDOf("", 
 
 // updateActiveUsers sets the integration's active users from t.judgedUntil on. It adds a row for each new user, and marks the rows of users
 // that are not listed as having left.
-func (t *timeline) updateActiveUsers(users []account.UserAuditFacts) {
+func (t *integrationAuditTimeline) updateActiveUsers(users []account.UserAuditFacts) {
 	var active []*userRowBuilder
 	for _, user := range users {
-		i := slices.IndexFunc(t.active, func(r *userRowBuilder) bool { return sameUser(r.Username, user.Username) })
+		i := slices.IndexFunc(t.activeUserRows, func(r *userRowBuilder) bool { return sameUser(r.Username, user.Username) })
 		if i < 0 {
 			t.userRows = append(t.userRows, &userRowBuilder{User: User{Name: t.name, Username: user.Username}, joinedIntegrationAt: t.judgedUntil})
 			active = append(active, t.userRows[len(t.userRows)-1])
 			continue
 		}
-		active = append(active, t.active[i])
-		t.active = slices.Delete(t.active, i, i+1)
+		active = append(active, t.activeUserRows[i])
+		t.activeUserRows = slices.Delete(t.activeUserRows, i, i+1)
 	}
 
-	for _, r := range t.active {
+	for _, r := range t.activeUserRows {
 		r.LeftIntegrationAt = t.judgedUntil
 	}
-	t.active = active
+	t.activeUserRows = active
 }
 
 // findLatestRow returns the latest row of a user. It returns nil if there is none.
-func (t *timeline) findLatestRow(username string) *userRowBuilder {
+func (t *integrationAuditTimeline) findLatestRow(username string) *userRowBuilder {
 	for _, r := range slices.Backward(t.userRows) {
 		if sameUser(r.Username, username) {
 			return r
@@ -132,7 +132,7 @@ func (t *timeline) findLatestRow(username string) *userRowBuilder {
 }
 
 // apply updates the timeline with what an event changed. The interval before the event must have been judged.
-func (t *timeline) apply(e Event) {
+func (t *integrationAuditTimeline) apply(e Event) {
 	verified := e.Result == account.ResultRotated
 	rotated := e.Kind == account.AuditRotation && (verified || e.Result == account.ResultUnverified)
 	anyChanged := rotated || e.changes("password", "standby_password", "username")
@@ -143,7 +143,7 @@ func (t *timeline) apply(e Event) {
 		t.passwordServedSince = e.Time
 	}
 
-	for i, r := range t.active {
+	for i, r := range t.activeUserRows {
 		// Applications can get a rotation's new password before a login has verified it. The row then already tracks that password, and the
 		// result "rotated" means that Oracle has accepted it. Clear Unverified before judgeAndUntrackPassword reads it.
 		ownRotation := verified && sameUser(r.Username, e.Username)
@@ -185,7 +185,7 @@ func (t *timeline) apply(e Event) {
 }
 
 func (r *userRowBuilder) setInvalidated(invalidated bool) {
-	r.Invalidated = invalidated
+	r.PasswordInvalidated = invalidated
 	if invalidated {
 		r.lastPasswordSetAt = time.Time{}
 	}
@@ -206,7 +206,7 @@ func (r *userRowBuilder) updatePasswordFacts(facts account.UserAuditFacts, allPa
 	// An invalidation applies only to a password that Vault no longer holds, so a stored password clears the flag.
 	hasStoredPassword := !facts.SetTime.IsZero() && !facts.Retired
 	if hasStoredPassword {
-		r.Invalidated = false
+		r.PasswordInvalidated = false
 	}
 
 	// If the facts describe another password, or none, the tracked password has ended and can be judged.

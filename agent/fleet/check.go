@@ -25,7 +25,7 @@ func Check(ctx context.Context, e oneshot.Engine, selected []estate.Status, run 
 
 	for i, result := range run(ctx, tasks) {
 		if result.Outcome != Done {
-			statusResults[i].Fault = "was not checked, because " + oneshot.WhyEnded(ctx)
+			statusResults[i].ErrorText = "was not checked, because " + oneshot.WhyEnded(ctx)
 		}
 	}
 	return statusResults

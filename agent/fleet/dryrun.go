@@ -28,9 +28,9 @@ func DryRun(send Send) Send {
 	}
 }
 
-// planRotation sends a dry run of the integration's next rotation, which does not contact Oracle. It returns a failure if the engine refuses
+// dryRunRotation sends a dry run of the integration's next rotation, which does not contact Oracle. It returns a failure if the engine refuses
 // the request, and otherwise planned with the engine's warnings.
-func planRotation(ctx context.Context, e *engine.Client, s estate.Status, planned Result) Result {
+func dryRunRotation(ctx context.Context, e *engine.Client, s estate.Status, planned Result) Result {
 	warnings, err := DryRun(e.Write)(ctx, s.Mount, "rotate/"+s.Name, engine.Fields{"cas": s.CredentialVersion}, nil)
 	if err != nil {
 		return Failure(err)

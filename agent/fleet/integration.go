@@ -56,13 +56,13 @@ func rotatingAccount(s estate.Status) (account.Side, estate.Status) {
 	return account.SideStandby, *s.Standby
 }
 
-// writeForStatus writes fields to path/NAME for the integration s, and returns the status and warnings from the response.
-func writeForStatus(ctx context.Context, e *engine.Client, s estate.Status, path string, fields engine.Fields) (estate.Status, []string, error) {
+// writeAndParseStatus writes fields to path/NAME for the integration s, and returns the status and warnings from the response.
+func writeAndParseStatus(ctx context.Context, e *engine.Client, s estate.Status, path string, fields engine.Fields) (estate.Status, []string, error) {
 	var data json.RawMessage
 	warnings, err := e.Write(ctx, s.Mount, path+"/"+s.Name, fields, &data)
 	if err != nil {
 		return s, nil, err
 	}
-	s, err = estate.ReadStatus(s.Mount, s.Name, data)
+	s, err = estate.ParseStatus(s.Mount, s.Name, data)
 	return s, warnings, err
 }

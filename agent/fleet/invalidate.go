@@ -40,7 +40,7 @@ func (r Rotator) RunThenInvalidatePasswords(
 		return results
 	}
 
-	for _, invalidation := range run(ctx, Tasks(toInvalidate, r.invalidate)) {
+	for _, invalidation := range run(ctx, Tasks(toInvalidate, r.resetUnheldPasswords)) {
 		i := slices.IndexFunc(results, func(result Result) bool {
 			return result.Mount == invalidation.Mount && result.Name == invalidation.Name
 		})
@@ -66,19 +66,19 @@ func hasPasswordToInvalidate(s estate.Status) bool {
 	return s.Access == account.AccessToken || len(s.FormerUsernames) > 0
 }
 
-func (r Rotator) invalidate(ctx context.Context, s estate.Status, dryRun bool) Result {
+func (r Rotator) resetUnheldPasswords(ctx context.Context, s estate.Status, dryRun bool) Result {
 	var response struct {
 		Users     []userInvalidationResult `json:"users"`
 		Throttled bool                     `json:"throttled"`
 	}
 
 	// The cutoff has whole seconds only. Add one, so that all of its second counts as before the cutoff.
-	fields := engine.Fields{"before": stamp(r.Cutoff.Add(time.Second)), "dry_run": dryRun}
+	fields := engine.Fields{"before": timestampText(r.Cutoff.Add(time.Second)), "dry_run": dryRun}
 	if _, err := r.Engine.Write(ctx, s.Mount, "retire/"+s.Name+"/invalidate", fields, &response); err != nil {
 		return Failure(fmt.Errorf("the passwords that Vault does not hold may still log in: %w", err)).warnOfOldPasswords(presentAndFormerUsernames(s))
 	}
 
-	if r.FollowsPodRefresh {
+	if r.IsPodRefreshRecovery {
 		response.Users = slices.DeleteFunc(response.Users, func(user userInvalidationResult) bool { return user.IsClientSecret })
 	}
 

@@ -20,9 +20,9 @@ type PodMove struct {
 	From         string `json:"server_url"`
 	To           string `json:"new_server_url"`
 
-	CACert                    *string `json:"new_ca_cert"`    // nil if each entry keeps its CA certificate
-	ApprovalRecentlyChanged   bool    `json:"target_changed"` // moves/NAME approved another address or CA in the last seven days
-	ApprovedCARecentlyChanged bool    `json:"ca_changed"`     // moves/NAME approved the same address without this CACert in the last seven days
+	CACert                  *string `json:"new_ca_cert"`    // nil if each entry keeps its CA certificate
+	TargetRecentlyChanged   bool    `json:"target_changed"` // moves/NAME approved another address or CA in the last seven days
+	TargetCARecentlyChanged bool    `json:"ca_changed"`     // moves/NAME approved the same address without this CACert in the last seven days
 }
 
 // ReadMove reads the PodMove stored at moves/NAME.
@@ -56,13 +56,13 @@ func (m PodMove) caFingerprints() []string {
 func (m PodMove) CheckTarget(to string, fingerprints []string) error {
 	var problem string
 	switch {
-	case to != "" && estate.PodOf(to) != estate.PodOf(m.To):
+	case to != "" && estate.PodHostPort(to) != estate.PodHostPort(m.To):
 		problem = "--to names another address: ask the administrator why"
 	case len(fingerprints) > 0 && !slices.Equal(normalizeCAFingerprints(fingerprints), normalizeCAFingerprints(m.caFingerprints())):
 		problem = "--ca-fingerprint names another CA: ask the administrator why"
-	case m.ApprovedCARecentlyChanged && (to == "" || len(fingerprints) == 0):
+	case m.TargetCARecentlyChanged && (to == "" || len(fingerprints) == 0):
 		problem = "its CA has changed in the last seven days: if this is the one that you expect, name it with --to and --ca-fingerprint"
-	case m.ApprovalRecentlyChanged && to == "":
+	case m.TargetRecentlyChanged && to == "":
 		problem = "its target has changed in the last seven days: if this is the one that you expect, name the address with --to"
 	default:
 		return nil

@@ -33,7 +33,7 @@ func TestMoveChecksTheNamedTarget(t *testing.T) {
 		{true, true, "new.example", shown, true},
 		{true, true, "new.example", hex.EncodeToString(sum[:]), true},
 	} {
-		move.ApprovalRecentlyChanged, move.ApprovedCARecentlyChanged = test.targetChanged, test.caChanged
+		move.TargetRecentlyChanged, move.TargetCARecentlyChanged = test.targetChanged, test.caChanged
 		if err := move.CheckTarget(test.to, strings.Fields(test.fingerprint)); (err == nil) != test.ok {
 			t.Errorf("%+v: %v", test, err)
 		}

@@ -17,8 +17,8 @@ import (
 // also selecting integrations on a production pod.
 func CheckOnePod(selected []estate.Status) error {
 	for _, s := range selected {
-		if first := estate.PodOf(selected[0].ServerURL); estate.PodOf(s.ServerURL) != first {
-			return fmt.Errorf("the selection includes both %s and %s: name the refreshed pod with --pod", first, estate.PodOf(s.ServerURL))
+		if first := estate.PodHostPort(selected[0].ServerURL); estate.PodHostPort(s.ServerURL) != first {
+			return fmt.Errorf("the selection includes both %s and %s: name the refreshed pod with --pod", first, estate.PodHostPort(s.ServerURL))
 		}
 	}
 	return nil
@@ -81,12 +81,12 @@ func (r Rotator) RecoverAfterPodRefresh(ctx context.Context, s estate.Status, dr
 		return Resultf(Skipped, "its directory cannot log in").withWarnings(advice).WithDefaultRepairCommand(command).warnOfOldPasswords(settings.usernames())
 	}
 
-	result := r.replacePasswords(ctx, s, settings, dryRun)
+	result := r.rotateAllAccounts(ctx, s, settings, dryRun)
 	if result.Outcome == Unchanged && settings.HasPassword && !dryRun {
 		// An earlier run has replaced the passwords. Test whether they still log in, and replace them again if they do not.
 		s, result = r.forceCheck(ctx, s)
 		if result.Outcome.Succeeded() {
-			result = r.replacePasswords(ctx, s, settings, dryRun)
+			result = r.rotateAllAccounts(ctx, s, settings, dryRun)
 		}
 	}
 
@@ -109,7 +109,7 @@ func (r Rotator) RecoverAfterPodRefresh(ctx context.Context, s estate.Status, dr
 // forceCheck checks an integration in Oracle, and returns its new status. It sets force, because the engine would otherwise delay the check
 // after a refused login.
 func (r Rotator) forceCheck(ctx context.Context, s estate.Status) (estate.Status, Result) {
-	checked, warnings, err := writeForStatus(ctx, r.Engine, s, "check", engine.Fields{"force": true})
+	checked, warnings, err := writeAndParseStatus(ctx, r.Engine, s, "check", engine.Fields{"force": true})
 	switch {
 	case err != nil:
 		return s, Failure(err)
@@ -178,13 +178,13 @@ func (r Rotator) explainFailure(ctx context.Context, s estate.Status, result Res
 // the cutoff.
 func (r Rotator) verifyToken(ctx context.Context, s estate.Status, dryRun bool) Result {
 	outcome := Done
-	if r.tokenVerified(s.Token, s.Disabled) {
+	if r.tokenWorkedSinceCutoff(s.Token, s.Disabled) {
 		outcome = Unchanged
 	}
 
 	switch {
 	case dryRun && outcome == Unchanged:
-		return Resultf(Unchanged, "tokens worked after %s", stamp(r.Cutoff))
+		return Resultf(Unchanged, "tokens worked after %s", timestampText(r.Cutoff))
 	case dryRun:
 		return Resultf(Planned, "would test a token")
 	}
@@ -192,7 +192,7 @@ func (r Rotator) verifyToken(ctx context.Context, s estate.Status, dryRun bool) 
 	checked, result := r.forceCheck(ctx, s)
 	engineAnswered := result.Outcome.Succeeded() || checked.CheckInconclusive
 	switch {
-	case engineAnswered && !r.tokenVerified(checked.Token, s.Disabled):
+	case engineAnswered && !r.tokenWorkedSinceCutoff(checked.Token, s.Disabled):
 		why := checked.Token.Message
 		if checked.CheckInconclusive && checked.Token.Severity == account.SeverityOK {
 			// The token's message describes an earlier, successful check, so it cannot explain this failure.
@@ -208,9 +208,9 @@ func (r Rotator) verifyToken(ctx context.Context, s estate.Status, dryRun bool) 
 	return Resultf(outcome, "tokens work")
 }
 
-// tokenVerified reports whether the token has worked since the cutoff and its severity is not critical. It ignores the severity if the
+// tokenWorkedSinceCutoff reports whether the token has worked since the cutoff and its severity is not critical. It ignores the severity if the
 // integration is disabled, and returns true for a nil token.
-func (r Rotator) tokenVerified(token *estate.TokenAccessStatus, disabled bool) bool {
+func (r Rotator) tokenWorkedSinceCutoff(token *estate.TokenAccessStatus, disabled bool) bool {
 	if token == nil {
 		return true
 	}

@@ -34,7 +34,7 @@ func Release(e *engine.Client, countReset bool) Action {
 				continue
 			}
 			var more []string
-			s, more, err = writeForStatus(ctx, e, s, "reconcile", releaseFields(side, countReset))
+			s, more, err = writeAndParseStatus(ctx, e, s, "reconcile", releaseFields(side, countReset))
 			if err != nil {
 				return Failure(err)
 			}

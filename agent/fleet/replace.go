@@ -36,9 +36,9 @@ func (r Rotator) ReplaceLeakedSecretsAction(ctx context.Context, mounts []string
 			proxy = r.replaceProxyPassword(ctx, s, dryRun)
 		}
 
-		result := r.replacePasswords(ctx, s, settings, dryRun)
+		result := r.rotateAllAccounts(ctx, s, settings, dryRun)
 		if !result.Outcome.Succeeded() {
-			result = result.withWarnings(leakWarning(s, settings.usernames()))
+			result = result.withWarnings(unreplacedLeakWarning(s, settings.usernames()))
 		}
 		switch s.TokenKind() {
 		case account.LoginByPassword:
@@ -52,9 +52,9 @@ func (r Rotator) ReplaceLeakedSecretsAction(ctx context.Context, mounts []string
 	}
 }
 
-// leakWarning returns advice for leaked passwords that could not be replaced. For a single account it also suggests disabling the
+// unreplacedLeakWarning returns advice for leaked passwords that could not be replaced. For a single account it also suggests disabling the
 // integration, because otherwise its first rotation does not start while the pod does not respond.
-func leakWarning(s estate.Status, usernames []string) string {
+func unreplacedLeakWarning(s estate.Status, usernames []string) string {
 	warning := "a leaked password may still work: if this cannot wait, deactivate " + strings.Join(usernames, " and ") + " in Fusion"
 	if s.Standby != nil || s.Reason == account.ReasonDisabledInVault {
 		return warning
@@ -85,7 +85,7 @@ func (r Rotator) replaceProxyPassword(ctx context.Context, s estate.Status, dryR
 func (r Rotator) findReplacedProxyPasswords(ctx context.Context, mount string) map[string]bool {
 	names := map[string]bool{}
 	// The cutoff has whole seconds only. Add one, so that no event within its second counts as after the cutoff.
-	query := url.Values{"from": {stamp(r.Cutoff.Add(time.Second))}}
+	query := url.Values{"from": {timestampText(r.Cutoff.Add(time.Second))}}
 	for {
 		var page struct {
 			Events []struct {

@@ -51,7 +51,7 @@ type Result struct {
 	Warnings      []string `json:"warnings,omitempty"`
 	RepairCommand string   `json:"action,omitempty"` // the repair as a shell command
 
-	throttled bool // Oracle answered 429, so the runner repeats the task
+	throttledByOracle bool // Oracle answered 429, so the runner repeats the task
 }
 
 // Resultf returns a result with a formatted message.
@@ -73,7 +73,7 @@ func (r Result) withWarnings(warnings ...string) Result {
 // throttledIf returns r with its throttled flag set as given. The flag means that Oracle's rate limit caused the result, and makes the runner
 // retry the task.
 func (r Result) throttledIf(throttled bool) Result {
-	r.throttled = throttled
+	r.throttledByOracle = throttled
 	return r
 }
 
@@ -81,7 +81,7 @@ func (r Result) throttledIf(throttled bool) Result {
 func (r Result) and(next Result) Result {
 	if r.Outcome.Succeeded() && next.Outcome != Unchanged {
 		r.Outcome = next.Outcome
-		r.throttled = next.throttled
+		r.throttledByOracle = next.throttledByOracle
 	}
 	if next.Message != "" {
 		r.Message = strings.TrimPrefix(strings.TrimSuffix(r.Message, ".")+"; "+next.Message, "; ")
@@ -154,7 +154,7 @@ func (r Report) WriteJSON(w io.Writer, now time.Time) error {
 func (r Report) WriteText(w io.Writer, withMounts bool) error {
 	var text strings.Builder
 	var summary []string
-	var warnings, repairCommands sharedTexts
+	var warnings, repairCommands textGroups
 	counts := r.counts()
 	table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "NAME\tRESULT\tMESSAGE")
@@ -185,11 +185,11 @@ func (r Report) WriteText(w io.Writer, withMounts bool) error {
 
 	_ = table.Flush() // a strings.Builder cannot fail
 	text.WriteString("\n")
-	for _, warning := range warnings.all {
+	for _, warning := range warnings.inOrderAdded {
 		fmt.Fprintln(&text, output.PrintableLine("Warning for "+Abbreviate(warning.names)+": "+warning.text))
 	}
 
-	for _, command := range repairCommands.all {
+	for _, command := range repairCommands.inOrderAdded {
 		fmt.Fprintf(&text, "What to do for %s:\n  %s\n", output.PrintableLine(Abbreviate(command.names)), output.PrintableCommand(command.text))
 	}
 
@@ -207,33 +207,33 @@ func (r Report) WriteText(w io.Writer, withMounts bool) error {
 	return err
 }
 
-// sharedTexts collects distinct texts in the order of their first use.
-type sharedTexts struct {
-	all       []*sharedText
-	byPattern map[string]*sharedText
+// textGroups collects distinct texts in the order of their first use.
+type textGroups struct {
+	inOrderAdded []*textGroup
+	byPattern    map[string]*textGroup
 }
 
-// sharedText is a text with the names of the results that have it.
-type sharedText struct {
+// textGroup is a text with the names of the results that have it.
+type textGroup struct {
 	text  string
 	names []string
 }
 
 // add records that the result with the given name has text. The pattern is the text without what is specific to that result. Texts with the
 // same pattern share one entry, which shows the pattern if they differ.
-func (s *sharedTexts) add(text, pattern, name string) {
+func (s *textGroups) add(text, pattern, name string) {
 	if text == "" {
 		return
 	}
 	if s.byPattern == nil {
-		s.byPattern = map[string]*sharedText{}
+		s.byPattern = map[string]*textGroup{}
 	}
 
 	shared := s.byPattern[pattern]
 	switch {
 	case shared == nil:
-		shared = &sharedText{text: text}
-		s.all = append(s.all, shared)
+		shared = &textGroup{text: text}
+		s.inOrderAdded = append(s.inOrderAdded, shared)
 		s.byPattern[pattern] = shared
 	case shared.text != text:
 		shared.text = pattern

@@ -25,9 +25,9 @@ const (
 type Rotator struct {
 	Engine *engine.Client
 	Cutoff time.Time
-	// FollowsPodRefresh means that the command follows a pod refresh, which overwrites a pod with a copy of another. A refresh leaks no client
+	// IsPodRefreshRecovery means that the command follows a pod refresh, which overwrites a pod with a copy of another. A refresh leaks no client
 	// secret, so none needs to be replaced.
-	FollowsPodRefresh bool
+	IsPodRefreshRecovery bool
 }
 
 // Rotate is the action that rotates an integration once. For a pair of accounts, the previous password stays valid.
@@ -53,8 +53,8 @@ func (r Rotator) Rotate(ctx context.Context, s estate.Status, dryRun bool) Resul
 	return result
 }
 
-// replacePasswords rotates each account of an integration. If the engine cannot rotate them, the result gives the manual steps.
-func (r Rotator) replacePasswords(ctx context.Context, s estate.Status, settings integrationSettings, dryRun bool) Result {
+// rotateAllAccounts rotates each account of an integration. If the engine cannot rotate them, the result gives the manual steps.
+func (r Rotator) rotateAllAccounts(ctx context.Context, s estate.Status, settings integrationSettings, dryRun bool) Result {
 	if s.HasClientSecret() {
 		// The engine cannot replace a client secret. The invalidation that follows reports whether a person has replaced it.
 		return Result{Outcome: Unchanged}
@@ -73,7 +73,7 @@ func (r Rotator) replacePasswords(ctx context.Context, s estate.Status, settings
 
 	stored := len(newPasswordEventKinds(history, r.Cutoff)) > 0 && !passwordStoredByCutoff(s, s.Username, r.Cutoff)
 	if stored && s.RefusedLogins == 0 && s.LastSuccess != nil && s.LastSuccess.After(r.Cutoff) {
-		return Resultf(Unchanged, "another password was stored after %s", stamp(r.Cutoff))
+		return Resultf(Unchanged, "another password was stored after %s", timestampText(r.Cutoff))
 	}
 
 	byHand := wording.ReminderFacts{Mount: shell.Mount(s.Mount), Name: s.Name, Username: settings.Username}.Advice()
@@ -87,7 +87,7 @@ func (r Rotator) ensureRotations(ctx context.Context, selected estate.Status, wa
 		return Failure(err)
 	}
 
-	result := Resultf(Unchanged, "was already rotated after %s", stamp(r.Cutoff))
+	result := Resultf(Unchanged, "was already rotated after %s", timestampText(r.Cutoff))
 	switch {
 	case s.RotationPhase == account.PhaseUnresolved:
 		return Resultf(Skipped, "%s", s.Message).WithDefaultRepairCommand(s.RepairCommand)
@@ -111,9 +111,9 @@ func (r Rotator) ensureRotations(ctx context.Context, selected estate.Status, wa
 	missing := wanted - rotationsSince(s, history, r.Cutoff)
 	switch {
 	case dryRun && missing == 1:
-		return planRotation(ctx, r.Engine, s, Resultf(Planned, "would rotate once"))
+		return dryRunRotation(ctx, r.Engine, s, Resultf(Planned, "would rotate once"))
 	case dryRun && missing > 1:
-		return planRotation(ctx, r.Engine, s, Resultf(Planned, "would rotate twice, to replace both passwords of the pair"))
+		return dryRunRotation(ctx, r.Engine, s, Resultf(Planned, "would rotate twice, to replace both passwords of the pair"))
 	}
 
 	for range missing {
@@ -133,7 +133,7 @@ func (r Rotator) ensureRotations(ctx context.Context, selected estate.Status, wa
 // requestAndAwaitRotation starts or continues a rotation by writing to path. It waits up to rotationWaitTimeout for the rotation, and returns
 // the new status.
 func (r Rotator) requestAndAwaitRotation(ctx context.Context, before estate.Status, path string, fields engine.Fields) (estate.Status, Result) {
-	s, warnings, err := writeForStatus(ctx, r.Engine, before, path, fields)
+	s, warnings, err := writeAndParseStatus(ctx, r.Engine, before, path, fields)
 	if err != nil {
 		return s, Failure(err)
 	}

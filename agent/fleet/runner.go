@@ -64,7 +64,7 @@ type Runner struct {
 func (r Runner) Run(ctx context.Context, tasks []Task) []Result {
 	byPod := map[string][]int{}
 	for i, task := range tasks {
-		byPod[estate.PodOf(task.Pod)] = append(byPod[estate.PodOf(task.Pod)], i)
+		byPod[estate.PodHostPort(task.Pod)] = append(byPod[estate.PodHostPort(task.Pod)], i)
 	}
 
 	// Each pod has Limits.MaxConcurrentTasksPerPod workers. They all share the semaphore slots, which enforces Limits.MaxConcurrentTasks.
@@ -112,7 +112,7 @@ func (r Runner) runWithBackoff(ctx context.Context, task Task, slots chan struct
 		slots <- struct{}{}
 		result := r.runOnce(ctx, task)
 		<-slots
-		if result.Outcome.Succeeded() || !result.throttled || delay > lastBackoff || !oneshot.Sleep(ctx, delay) {
+		if result.Outcome.Succeeded() || !result.throttledByOracle || delay > lastBackoff || !oneshot.Sleep(ctx, delay) {
 			return result
 		}
 	}

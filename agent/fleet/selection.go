@@ -70,12 +70,12 @@ func (s Selection) Select(statuses []estate.Status) ([]estate.Status, error) {
 	flags := s.flags()
 	var criteria []estate.Criterion
 	for _, f := range flags {
-		criteria = append(criteria, estate.Criterion{FindMatches: f.finder(statuses), Patterns: f.values})
+		criteria = append(criteria, estate.Criterion{FindMatches: f.newMatcher(statuses), Patterns: f.values})
 	}
 
 	selected, misses := estate.Select(statuses, criteria...)
 	for _, miss := range misses {
-		if f := flags[miss.CriterionIndex]; !f.mayMiss {
+		if f := flags[miss.CriterionIndex]; !f.allowsNoMatch {
 			return nil, fmt.Errorf("%w, because %s matches none: the command status lists all integrations", ErrEmpty, f.valuePositionText(miss.PatternIndex))
 		}
 	}
@@ -91,7 +91,7 @@ func (s Selection) checkAmbiguity(statuses []estate.Status) error {
 	for _, text := range s.Names {
 		mount, name := estate.SplitName(text)
 		if found := (oneshot.IntegrationRef{Mount: mount, Name: name}).Find(statuses); len(found) > 1 {
-			return oneshot.Ambiguous(name, found)
+			return oneshot.AmbiguousNameError(name, found)
 		}
 	}
 	return nil
@@ -99,10 +99,10 @@ func (s Selection) checkAmbiguity(statuses []estate.Status) error {
 
 // A selectionFlag holds one list of a Selection, such as Pods, with the name of its command-line flag.
 type selectionFlag struct {
-	name    string
-	values  []string
-	finder  func([]estate.Status) estate.PatternMatcher
-	mayMiss bool // a value that matches no integration is not an error
+	name          string
+	values        []string
+	newMatcher    func([]estate.Status) estate.PatternMatcher
+	allowsNoMatch bool // a value that matches no integration is not an error
 }
 
 // flags returns a selectionFlag for each nonempty list of the selection.

@@ -22,15 +22,15 @@ func AllowedHosts(ctx context.Context, e Engine, mount string) []string {
 	return config.Hosts
 }
 
-// A siteURLLikelihood says how likely a column or key is, judging by its label, to hold the address of the site that a login belongs to.
-type siteURLLikelihood int
+// A urlColumnLikelihood says how likely a column or key is, judging by its label, to hold the address of the site that a login belongs to.
+type urlColumnLikelihood int
 
 const (
-	addressRuledOut        siteURLLikelihood = iota // the label is that of a note, of another field, or of an unrelated link
-	addressPossible                                 // the label gives no hint, so an address counts only at the start of the value
-	addressLikely                                   // the label mentions an address, as in DB_HOST
-	addressCertain                                  // the label means the login's address, as in URL
-	addressCertainInExport                          // a password manager's address column, in which even a single word is a host
+	addressRuledOut        urlColumnLikelihood = iota // the label is that of a note, of another field, or of an unrelated link
+	addressPossible                                   // the label gives no hint, so an address counts only at the start of the value
+	addressLikely                                     // the label mentions an address, as in DB_HOST
+	addressCertain                                    // the label means the login's address, as in URL
+	addressCertainInExport                            // a password manager's address column, in which even a single word is a host
 )
 
 var (
@@ -53,9 +53,9 @@ func splitLabelWords(label string) string {
 	return strings.ToLower(wordStart.ReplaceAllString(label, "$1 $2"))
 }
 
-// siteURLLikelihoodOf returns how likely the column or key with the given label is to hold the login's address. The field argument is the
+// urlColumnLikelihoodOf returns how likely the column or key with the given label is to hold the login's address. The field argument is the
 // field that is read from that column or key, or "" if there is none.
-func siteURLLikelihoodOf(label, field string) siteURLLikelihood {
+func urlColumnLikelihoodOf(label, field string) urlColumnLikelihood {
 	switch {
 	case !slices.Contains([]string{"", fieldName, fieldOwner, fieldDescription}, field):
 		return addressRuledOut
@@ -80,7 +80,7 @@ type siteAddress struct {
 
 // parseSiteAddress parses an address with or without a scheme. It returns false for a mail address, and for text that does not look enough like an
 // address for a cell with the given likelihood.
-func parseSiteAddress(text string, likelihood siteURLLikelihood) (siteAddress, bool) {
+func parseSiteAddress(text string, likelihood urlColumnLikelihood) (siteAddress, bool) {
 	isJDBC := strings.HasPrefix(text, "jdbc:")
 	_, authority, hasScheme := strings.Cut(text, "://")
 	if !hasScheme {
@@ -118,7 +118,7 @@ func parseSiteAddress(text string, likelihood siteURLLikelihood) (siteAddress, b
 }
 
 // findSites returns the addresses in a cell. Bitwarden and 1Password put several into one.
-func findSites(text string, likelihood siteURLLikelihood) (found []siteAddress) {
+func findSites(text string, likelihood urlColumnLikelihood) (found []siteAddress) {
 	if likelihood == addressRuledOut {
 		return nil
 	}
@@ -147,7 +147,7 @@ func (s siteAddress) resemblesPod() bool {
 
 // defaultURL returns the pod's base URL from the flag --set server_url, or "" if that flag is not given.
 func (o Options) defaultURL() string {
-	address, _ := parseURL(trim(o.DefaultsByField[fieldURL])) // Options.validate has already rejected an invalid URL
+	address, _ := parsePodURL(trim(o.DefaultsByField[fieldURL])) // Options.validate has already rejected an invalid URL
 	return address
 }
 
@@ -159,10 +159,10 @@ func (o Options) isOtherSite(s siteAddress) bool {
 // chooseAddress picks the pod's address from a server_url cell, which may hold several addresses. It prefers the pod given with --set
 // server_url, and then a host that the mount allows. The ambiguous result is true if another allowed host was as good as the chosen one.
 func (o Options) chooseAddress(c cell) (address string, ambiguous bool) {
-	found := findSites(c.text, max(c.siteURLLikelihood, addressCertain)) // a cell that is read as server_url holds addresses, whatever its label
+	found := findSites(c.text, max(c.urlColumnLikelihood, addressCertain)) // a cell that is read as server_url holds addresses, whatever its label
 	pod := o.defaultURL()
 	switch {
-	case len(found) == 0, len(found) == 1 && c.siteURLLikelihood != addressCertainInExport:
+	case len(found) == 0, len(found) == 1 && c.urlColumnLikelihood != addressCertainInExport:
 		return c.text, false
 	case slices.ContainsFunc(found, func(s siteAddress) bool { return s.matchesURL(pod) }):
 		return pod, false
@@ -172,7 +172,7 @@ func (o Options) chooseAddress(c cell) (address string, ambiguous bool) {
 		return o.AllowedHosts == nil || oracle.HostAllowed(o.AllowedHosts, "https://"+s.hostPort())
 	}
 	isValid := func(s siteAddress) bool {
-		_, err := parseURL(s.text)
+		_, err := parsePodURL(s.text)
 		return err == nil
 	}
 
@@ -198,15 +198,15 @@ func (r record) checkSite(serverURL string) (namesPod bool, err error) {
 	namesPod = hasText(r.fields[fieldURL].text)
 	var other cell
 	for _, c := range r.otherAddressCells {
-		found := findSites(c.text, c.siteURLLikelihood)
+		found := findSites(c.text, c.urlColumnLikelihood)
 		if slices.ContainsFunc(found, func(s siteAddress) bool { return s.matchesURL(serverURL) }) {
 			namesPod = true
-		} else if len(found) > 0 && c.siteURLLikelihood > other.siteURLLikelihood {
+		} else if len(found) > 0 && c.urlColumnLikelihood > other.urlColumnLikelihood {
 			other = c
 		}
 	}
 
-	if other.siteURLLikelihood == addressRuledOut || (namesPod && other.siteURLLikelihood < addressCertain) {
+	if other.urlColumnLikelihood == addressRuledOut || (namesPod && other.urlColumnLikelihood < addressCertain) {
 		return namesPod, nil
 	}
 	return namesPod, loginForOtherSiteError(other.columnOrKey)
@@ -221,19 +221,19 @@ func loginForOtherSiteError(where string) error {
 // given and the export has logins of other sites. It then skips each login without an address, which may belong to any site. If the mount
 // allows every host, it also skips each login whose address is not recognized as a pod, because the engine would send the password there.
 func (o Options) skipPossibleNonPodLogins(users []User) {
-	isOther := func(u User) bool { return u.otherSite || u.addressUnrecognized }
+	isOther := func(u User) bool { return u.otherSite || u.addressMayNotBePod }
 	if o.defaultURL() == "" || !slices.ContainsFunc(users, isOther) {
 		return
 	}
 
 	for i := range users {
 		switch u := &users[i]; {
-		case u.otherSite, u.values == nil:
-		case !u.hasAddress:
+		case u.otherSite, u.valuesByField == nil:
+		case !u.recordHasAddress:
 			u.otherSite = true
 			u.Err = skipf("has no address, and the export has logins of other sites, so the password was not sent: " +
 				"if this is a user of the pod, fill in its address")
-		case u.addressUnrecognized && slices.Contains(o.AllowedHosts, "*"):
+		case u.addressMayNotBePod && slices.Contains(o.AllowedHosts, "*"):
 			u.otherSite = true
 			u.Err = loginForOtherSiteError(u.locationsByField[fieldURL])
 		}

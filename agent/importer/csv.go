@@ -31,9 +31,9 @@ type sheet struct {
 	columnsByField  map[string][]int
 	rowsAboveHeader [][]string
 
-	fieldsByColumn     []string            // the field that is read from each column, or ""
-	siteURLLikelihoods []siteURLLikelihood // by column index
-	cyberArkColumns    map[string][]int    // the columns "port" and "secrettype" of CyberArk
+	fieldsByColumn       []string              // the field that is read from each column, or ""
+	urlColumnLikelihoods []urlColumnLikelihood // by column index
+	cyberArkColumns      map[string][]int      // the columns "port" and "secrettype" of CyberArk
 
 	suspectRows suspectRowRange
 }
@@ -77,7 +77,7 @@ func (o Options) findHeader(text string) sheet {
 		separators = slices.Insert(separators, 0, m[1])
 	}
 
-	continuesCell := quotedOffsetPredicate(text, separators)
+	continuesCell := continuesQuotedCellFunc(text, separators)
 	var best sheet
 	for _, separator := range separators {
 		// Each row in turn is taken for the header, until one has the columns of a login.
@@ -122,9 +122,9 @@ func isPadded(line, separator string) bool {
 	return strings.Count(line, separator) == strings.Count(line, separator+" ")
 }
 
-// quotedOffsetPredicate returns a function that reports whether the line at an offset continues a quoted cell, with any of the separators.
+// continuesQuotedCellFunc returns a function that reports whether the line at an offset continues a quoted cell, with any of the separators.
 // Such a line is no header, even if it looks like one with another separator.
-func quotedOffsetPredicate(text string, separators []string) func(offset int) bool {
+func continuesQuotedCellFunc(text string, separators []string) func(offset int) bool {
 	var rows [][2]int
 	for _, separator := range separators {
 		for s := (csvScanner{unreadText: text, separator: separator}); s.unreadText != "" && s.row <= maxTitleRows; {
@@ -139,8 +139,10 @@ func quotedOffsetPredicate(text string, separators []string) func(offset int) bo
 	}
 }
 
-func (s *sheet) has(field string) bool { return len(s.columnsByField[field]) > 0 }
-func (s *sheet) hasLogin() bool        { return s.has(fieldUsername) && s.has(fieldPassword) }
+func (s *sheet) hasColumnFor(field string) bool { return len(s.columnsByField[field]) > 0 }
+func (s *sheet) hasLogin() bool {
+	return s.hasColumnFor(fieldUsername) && s.hasColumnFor(fieldPassword)
+}
 
 func (s *sheet) hasClientSecret() bool {
 	return len(indexesOf(s.header, "clientsecret oauthclientsecret")) > 0
@@ -148,11 +150,11 @@ func (s *sheet) hasClientSecret() bool {
 
 // checkHeader returns an error if a field has several columns, or a required field has none.
 func (s *sheet) checkHeader(o Options) error {
-	given := func(field string) bool { return s.has(field) || o.DefaultsByField[field] != "" }
+	given := func(field string) bool { return s.hasColumnFor(field) || o.DefaultsByField[field] != "" }
 
 	// Report client secrets first. The errors below advise --map password=COLUMN, which would lead people to import a client secret as a
 	// password, and so send it to the pod.
-	hasUsers := s.has(fieldUsername) && (s.has(fieldPassword) || given(fieldSigner))
+	hasUsers := s.hasColumnFor(fieldUsername) && (s.hasColumnFor(fieldPassword) || given(fieldSigner))
 	if !hasUsers && s.hasClientSecret() {
 		return fmt.Errorf("the header in row %d has client secrets, which import does not take: store each with "+
 			"`vault write MOUNT/integrations/NAME server_url=ADDRESS client_id=ID client_secret=@FILE token_url=DOMAIN scope=SCOPE`, "+
@@ -196,17 +198,17 @@ func (s *sheet) classifyColumns() {
 	fields := fieldsByIndex(s.columnsByField)
 	for i, label := range s.header {
 		s.fieldsByColumn = append(s.fieldsByColumn, fields[i])
-		s.siteURLLikelihoods = append(s.siteURLLikelihoods, siteURLLikelihoodOf(label, fields[i]))
+		s.urlColumnLikelihoods = append(s.urlColumnLikelihoods, urlColumnLikelihoodOf(label, fields[i]))
 	}
 
 	if s.format.isPasswordManager() {
 		for _, i := range indexesOf(s.header, "url "+s.format.addressLabels) {
 			if fields[i] == "" || fields[i] == fieldURL {
-				s.siteURLLikelihoods[i] = addressCertainInExport
+				s.urlColumnLikelihoods[i] = addressCertainInExport
 			}
 		}
 		for _, i := range indexesOf(s.header, "note notes comments extra") { // people keep a login's address in its notes
-			s.siteURLLikelihoods[i] = addressPossible
+			s.urlColumnLikelihoods[i] = addressPossible
 		}
 	}
 

@@ -169,7 +169,7 @@ func TestDates(t *testing.T) {
 
 func TestPasswordInUserColumnIsRedacted(t *testing.T) {
 	u := read(t, "user,password\n"+canary+",Other-12345\n", options()).Users[0]
-	if text := u.printableName() + u.redact("integrations/"+u.integrationName()+" has no user "+canary); u.Err != nil || showsCanary(text) {
+	if text := u.nameUnlessPasswordLike() + u.redact("integrations/"+u.integrationName()+" has no user "+canary); u.Err != nil || showsCanary(text) {
 		t.Error(text, u.Err)
 	}
 }

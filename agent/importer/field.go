@@ -49,7 +49,7 @@ type importableField struct {
 func (o Options) fields() []importableField {
 	return []importableField{
 		{fieldName, "integration integrationname", checkTitleYieldsName},
-		{fieldURL, "url server pod podurl host baseurl oraclefinancialsserverurl", parseURL},
+		{fieldURL, "url server pod podurl host baseurl oraclefinancialsserverurl", parsePodURL},
 		{fieldUsername, "user login oracleuser oraclefinancialsusername", parseUsername},
 		{fieldPassword, "pass passwd pwd pw oraclefinancialspassword", checkPassword},
 		{fieldDate, "passwordset passwordsetdate passwordchanged passwordlastchanged", o.parseDate},

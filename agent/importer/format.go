@@ -91,7 +91,7 @@ func (f format) matchLabels(header []string, o Options) map[string][]int {
 
 	ownLabels := map[string]string{fieldURL: f.addressLabels, fieldUsername: f.usernameLabels, fieldPassword: f.passwordLabels}
 	for field, labels := range ownLabels {
-		if !f.labelsApplyTo(field, header, columns[field], o) {
+		if !f.usesOwnLabelsFor(field, header, columns[field], o) {
 			continue
 		}
 		for _, i := range indexesOf(header, labels) {
@@ -103,9 +103,9 @@ func (f format) matchLabels(header []string, o Options) map[string][]int {
 	return columns
 }
 
-// labelsApplyTo reports whether the format's own labels should be used to find columns for a field. The found argument holds the columns
+// usesOwnLabelsFor reports whether the format's own labels should be used to find columns for a field. The found argument holds the columns
 // that Options.matchLabels has already found for that field.
-func (f format) labelsApplyTo(field string, header []string, found []int, o Options) bool {
+func (f format) usesOwnLabelsFor(field string, header []string, found []int, o Options) bool {
 	_, mapped := o.LabelsByField[field]
 	switch {
 	case mapped:

@@ -15,7 +15,7 @@ import (
 
 // warnOfUnstoredValues returns a result that warns of the values in the source that differ from those of the stored integration. An import
 // does not store them, because the source may be older than a change in Vault.
-func (t *target) warnOfUnstoredValues(ctx context.Context, u User, s estate.Status) fleet.Result {
+func (t *targetMount) warnOfUnstoredValues(ctx context.Context, u User, s estate.Status) fleet.Result {
 	result := fleet.Result{Outcome: fleet.Unchanged}
 	if u.hasOtherPasswordDate(s) {
 		command := estate.AgentCommandLine("set", t.mount, s.Name, fieldDate+"="+u.get(fieldDate))
@@ -24,7 +24,7 @@ func (t *target) warnOfUnstoredValues(ctx context.Context, u User, s estate.Stat
 	}
 
 	settings := engine.Fields{}
-	for field := range u.values {
+	for field := range u.valuesByField {
 		if field != fieldDate && slices.Contains(fleet.SettableFields(), field) {
 			settings[field] = u.get(field)
 		}

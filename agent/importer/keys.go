@@ -13,7 +13,7 @@ import (
 
 // A kvSecretValue is a value of a KV secret that is no object or list.
 type kvSecretValue struct {
-	path        string // such as data.username
+	keyPath     string // such as data.username
 	lastPathKey string // the last key of the path
 	text        string
 }
@@ -63,12 +63,12 @@ func addressCells(key, field string, values []kvSecretValue) (cells []cell) {
 	for len(values) > 0 {
 		first := values[0]
 		var lines []string
-		for ; len(values) > 0 && values[0].path == first.path; values = values[1:] {
+		for ; len(values) > 0 && values[0].keyPath == first.keyPath; values = values[1:] {
 			lines = append(lines, values[0].text)
 		}
-		c := cell{strings.Join(lines, "\n"), "key " + first.path, siteURLLikelihoodOf(first.lastPathKey, field)}
-		if first.path != key {
-			c.siteURLLikelihood = min(c.siteURLLikelihood, addressLikely)
+		c := cell{strings.Join(lines, "\n"), "key " + first.keyPath, urlColumnLikelihoodOf(first.lastPathKey, field)}
+		if first.keyPath != key {
+			c.urlColumnLikelihood = min(c.urlColumnLikelihood, addressLikely)
 		}
 		cells = append(cells, c)
 	}
@@ -91,24 +91,24 @@ func isPasswordLabel(label string) bool {
 	return passwordKey.MatchString(splitLabelWords(label)) && !notPassword.MatchString(splitLabelWords(label))
 }
 
-// loginKeys are the paths of the keys that seem to hold a login.
-type loginKeys struct{ usernames, passwords, possiblePasswords, addresses, embeddedLogins []string }
+// kvLoginKeyPaths are the paths of the keys that seem to hold a login.
+type kvLoginKeyPaths struct{ usernamePaths, passwordPaths, possiblePasswordPaths, addressPaths, userAndPasswordPaths []string }
 
-func findLoginKeys(values []kvSecretValue) (k loginKeys) {
+func findKVLoginKeyPaths(values []kvSecretValue) (k kvLoginKeyPaths) {
 	for _, v := range values {
 		switch label := splitLabelWords(v.lastPathKey); {
 		case containsUsernameAndPassword(v.text), holdsUserAndPassword(v):
-			k.embeddedLogins = append(k.embeddedLogins, v.path)
+			k.userAndPasswordPaths = append(k.userAndPasswordPaths, v.keyPath)
 		case isPasswordLabel(v.lastPathKey):
-			k.passwords = append(k.passwords, v.path)
-		case siteURLLikelihoodOf(v.lastPathKey, "") >= addressLikely && len(findSites(v.text, addressLikely)) > 0:
-			k.addresses = append(k.addresses, v.path)
+			k.passwordPaths = append(k.passwordPaths, v.keyPath)
+		case urlColumnLikelihoodOf(v.lastPathKey, "") >= addressLikely && len(findSites(v.text, addressLikely)) > 0:
+			k.addressPaths = append(k.addressPaths, v.keyPath)
 		case secretKey.MatchString(label):
-			k.possiblePasswords = append(k.possiblePasswords, v.path)
+			k.possiblePasswordPaths = append(k.possiblePasswordPaths, v.keyPath)
 		case usernameKey.MatchString(label):
-			k.usernames = append(k.usernames, v.path)
+			k.usernamePaths = append(k.usernamePaths, v.keyPath)
 		case input.ResemblesPassword(v.text) && !strings.Contains(v.text, " "):
-			k.possiblePasswords = append(k.possiblePasswords, v.path)
+			k.possiblePasswordPaths = append(k.possiblePasswordPaths, v.keyPath)
 		}
 	}
 
@@ -130,28 +130,28 @@ func holdsUserAndPassword(v kvSecretValue) bool {
 
 // containLogin reports whether the keys seem to hold a login: a password, a value with both user name and password, or a user name with a
 // possible password. With a signer, a user name is enough.
-func (k loginKeys) containLogin(hasSigner bool) bool {
-	return len(k.passwords)+len(k.embeddedLogins) > 0 || (len(k.usernames) > 0 && (hasSigner || len(k.possiblePasswords) > 0))
+func (k kvLoginKeyPaths) containLogin(hasSigner bool) bool {
+	return len(k.passwordPaths)+len(k.userAndPasswordPaths) > 0 || (len(k.usernamePaths) > 0 && (hasSigner || len(k.possiblePasswordPaths) > 0))
 }
 
 // importAdvice returns a message that names the keys of the login, and says how to import it. The data argument is the secret's content.
-func (k loginKeys) importAdvice(data map[string]any) string {
-	if len(k.passwords) == 0 {
-		k.passwords = k.possiblePasswords
+func (k kvLoginKeyPaths) importAdvice(data map[string]any) string {
+	if len(k.passwordPaths) == 0 {
+		k.passwordPaths = k.possiblePasswordPaths
 	}
 
-	paths := slices.Compact(slices.Concat(k.usernames, k.passwords, k.embeddedLogins))
+	paths := slices.Compact(slices.Concat(k.usernamePaths, k.passwordPaths, k.userAndPasswordPaths))
 	problem := "seems to hold a login in " + strings.Join(paths[:min(len(paths), 10)], ", ")
-	if len(k.embeddedLogins) > 0 || slices.ContainsFunc(paths, func(path string) bool { return data[path] == nil }) {
+	if len(k.userAndPasswordPaths) > 0 || slices.ContainsFunc(paths, func(path string) bool { return data[path] == nil }) {
 		return problem + ": to import it, store username and password as keys of their own"
 	}
 
-	advice := "--map username=" + keyArgOrPlaceholder(k.usernames)
-	if len(k.passwords) > 0 {
-		advice += " --map password=" + keyArgOrPlaceholder(k.passwords)
+	advice := "--map username=" + keyArgOrPlaceholder(k.usernamePaths)
+	if len(k.passwordPaths) > 0 {
+		advice += " --map password=" + keyArgOrPlaceholder(k.passwordPaths)
 	}
-	if len(k.addresses) > 0 && data[k.addresses[0]] != nil {
-		advice += " --map server_url=" + keyArgOrPlaceholder(k.addresses)
+	if len(k.addressPaths) > 0 && data[k.addressPaths[0]] != nil {
+		advice += " --map server_url=" + keyArgOrPlaceholder(k.addressPaths)
 	}
 	return problem + ": to import it, run the import on this path with " + advice
 }

@@ -18,8 +18,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/vaultauth"
 )
 
-// Vault is the part of *engine.Client that reads a KV engine.
-type Vault interface {
+// KVClient is the part of *engine.Client that reads a KV engine.
+type KVClient interface {
 	ReadSecret(ctx context.Context, path string) (*api.Secret, error)
 	ListSecrets(ctx context.Context, path string) (*api.Secret, error)
 }
@@ -28,7 +28,7 @@ var errOddPath = errors.New(`the path has an empty part, "." or "..", and cannot
 
 // A kvReader collects the users of one KV mount. Its methods take paths relative to the mount.
 type kvReader struct {
-	vault       Vault
+	vault       KVClient
 	options     Options
 	mount       string
 	versioned   bool
@@ -39,7 +39,7 @@ type kvReader struct {
 
 // ReadKV reads one secret, or all secrets below a folder, from a KV engine of version 1 or 2. The root path has the form that the
 // "vault kv" command accepts. ReadKV calls progress after each secret.
-func ReadKV(ctx context.Context, vault Vault, root string, o Options, progress func(done, total int, name string)) (ParsedSource, error) {
+func ReadKV(ctx context.Context, vault KVClient, root string, o Options, progress func(done, total int, name string)) (ParsedSource, error) {
 	if err := o.validate(); err != nil {
 		return ParsedSource{}, err
 	}
@@ -212,14 +212,14 @@ func (r *kvReader) addSecret(name, defaultName string, data map[string]any) {
 	var notImported []kvSecretValue
 	for i, key := range keys {
 		values := leaves(key, key, data[key], 0)
-		if siteURLLikelihoodOf(key, fields[i]) != addressRuledOut {
+		if urlColumnLikelihoodOf(key, fields[i]) != addressRuledOut {
 			rec.otherAddressCells = append(rec.otherAddressCells, addressCells(key, fields[i], values)...)
 		}
 		if fields[i] == "" {
 			notImported = append(notImported, values...)
 		}
 	}
-	otherLogin := findLoginKeys(notImported)
+	otherLogin := findKVLoginKeyPaths(notImported)
 
 	if matches[fieldUsername] == nil && matches[fieldPassword] == nil {
 		hasSigner := r.options.DefaultsByField[fieldSigner] != "" || matches[fieldSigner] != nil
@@ -240,8 +240,8 @@ func (r *kvReader) addSecret(name, defaultName string, data map[string]any) {
 	user := r.options.newUser(rec)
 	user.Err = cmp.Or(err, user.Err)
 
-	hasUsernameAndPassword := len(otherLogin.usernames) > 0 && len(otherLogin.passwords) > 0
-	if hasUsernameAndPassword || len(otherLogin.embeddedLogins) > 0 {
+	hasUsernameAndPassword := len(otherLogin.usernamePaths) > 0 && len(otherLogin.passwordPaths) > 0
+	if hasUsernameAndPassword || len(otherLogin.userAndPasswordPaths) > 0 {
 		user.Warnings = append(user.Warnings, "the secret also "+otherLogin.importAdvice(data))
 	}
 	r.parsed.Users = append(r.parsed.Users, user)

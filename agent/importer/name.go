@@ -110,7 +110,7 @@ func (o Options) setName(u *User, path string) {
 		return nameParts{secret.New(name), secret.New(user), secret.New(slug(pod))}
 	}
 	u.parts = partsWith(transliterate)
-	u.values[fieldName] = secret.New(u.parts.expand(o.NameTemplate))
+	u.valuesByField[fieldName] = secret.New(u.parts.expand(o.NameTemplate))
 	u.legacyIntegrationName = secret.New(partsWith(withoutAccents).expand(o.NameTemplate))
 
 	hasPath := slug(transliterate(path)) != ""
@@ -151,7 +151,7 @@ func newNameAllocator(mount estate.Mount, users []User) *nameAllocator {
 		missingFromSource:      map[string]bool{},
 	}
 
-	l.uniqueNameAdvice = sync.OnceValue(l.adviseTemplate)
+	l.uniqueNameAdvice = sync.OnceValue(l.buildUniqueNameAdvice)
 	inSource := map[account.ID]bool{}
 	for _, u := range users {
 		l.userCountsByName[strings.ToLower(u.integrationName())]++
@@ -206,9 +206,9 @@ func (l *nameAllocator) errTaken(u User) error {
 		"if the pod moved, correct server_url, or else %s", l.uniqueNameAdvice())
 }
 
-// adviseTemplate returns advice on how to make the names unique. It suggests the first --name template that gives every user a distinct
+// buildUniqueNameAdvice returns advice on how to make the names unique. It suggests the first --name template that gives every user a distinct
 // name, or else naming the user by hand.
-func (l *nameAllocator) adviseTemplate() string {
+func (l *nameAllocator) buildUniqueNameAdvice() string {
 	for _, template := range []string{"{username}", "{pod}-{username}", "{name}-{username}"} {
 		seen := map[string]bool{}
 		clashes := slices.ContainsFunc(l.users, func(u User) bool {

@@ -58,15 +58,15 @@ func (s *sheet) readUser(o Options, where string, cells []string) User {
 func (s *sheet) newRecord(where string, cells []string) record {
 	r := record{where: where, fields: map[string]cell{}}
 	for field, columns := range s.columnsByField {
-		r.fields[field] = cell{s.value(cells, field), columnName(columns[0]), s.siteURLLikelihoods[columns[0]]}
+		r.fields[field] = cell{s.value(cells, field), columnName(columns[0]), s.urlColumnLikelihoods[columns[0]]}
 	}
 
 	for i, text := range cells {
-		c := cell{text: text, siteURLLikelihood: addressPossible}
+		c := cell{text: text, urlColumnLikelihood: addressPossible}
 		if i < len(s.header) {
-			c.siteURLLikelihood = s.siteURLLikelihoods[i]
+			c.urlColumnLikelihood = s.urlColumnLikelihoods[i]
 		}
-		mayBeAddress := c.siteURLLikelihood != addressRuledOut && text != "" && !s.format.isPlaceholder(text)
+		mayBeAddress := c.urlColumnLikelihood != addressRuledOut && text != "" && !s.format.isPlaceholder(text)
 		if mayBeAddress && !slices.Contains(s.columnsByField[fieldURL], i) {
 			c.columnOrKey = columnName(i)
 			r.otherAddressCells = append(r.otherAddressCells, c)
@@ -105,7 +105,7 @@ func (s *sheet) newFailedUser(o Options, where string, cells []string, err error
 	pod := ""
 	for _, text := range cells {
 		passwords = append(passwords, secret.New(text))
-		if found := findSites(text, addressPossible); len(found) > 0 && pod == "" && s.has(fieldURL) {
+		if found := findSites(text, addressPossible); len(found) > 0 && pod == "" && s.hasColumnFor(fieldURL) {
 			pod = strings.TrimSuffix(found[0].hostPort(), ":443")
 		}
 	}

@@ -55,7 +55,7 @@ func (u User) passwordField(id account.ID) string {
 }
 
 // replaceRefusedPasswords handles a user that is already stored. It replaces a password only if Oracle refuses the stored one.
-func (t *target) replaceRefusedPasswords(ctx context.Context, u User, s estate.Status, dryRun bool) fleet.Result {
+func (t *targetMount) replaceRefusedPasswords(ctx context.Context, u User, s estate.Status, dryRun bool) fleet.Result {
 	stored := storedAccounts(s)
 	if s.Access == account.AccessToken {
 		if stored[0].cannotLogIn() {
@@ -69,7 +69,7 @@ func (t *target) replaceRefusedPasswords(ctx context.Context, u User, s estate.S
 	for _, a := range stored {
 		switch field := u.passwordField(a.id); {
 		case a.PasswordRefused && field != "":
-			steps = append(steps, t.replacePassword(ctx, u, s, a, dryRun))
+			steps = append(steps, t.replaceRefusedPassword(ctx, u, s, a, dryRun))
 		case a.cannotLogIn():
 			steps = append(steps, fleet.Resultf(fleet.Failed, "%s cannot log in, and no password was compared or taken: %s If the password changed, run %s",
 				a.Username, a.Message, t.patchCommand(s, a.passwordAPIField+"=@FILE")).WithDefaultRepairCommand(a.RepairCommand))
@@ -88,10 +88,10 @@ func (t *target) replaceRefusedPasswords(ctx context.Context, u User, s estate.S
 	return fleet.Combine(steps)
 }
 
-// replacePassword offers the source's password for an account whose stored password Oracle refuses. The engine decides whether to try it.
-func (t *target) replacePassword(ctx context.Context, u User, s estate.Status, a storedAccount, dryRun bool) fleet.Result {
+// replaceRefusedPassword offers the source's password for an account whose stored password Oracle refuses. The engine decides whether to try it.
+func (t *targetMount) replaceRefusedPassword(ctx context.Context, u User, s estate.Status, a storedAccount, dryRun bool) fleet.Result {
 	field := u.passwordField(a.id)
-	body := engine.Fields{a.passwordAPIField: u.values[field], "if_refused": true, "cas": s.CredentialVersion}
+	body := engine.Fields{a.passwordAPIField: u.valuesByField[field], "if_refused": true, "cas": s.CredentialVersion}
 	if set := u.get(fieldDate); set != "" && field == fieldPassword && a.passwordAPIField == fieldPassword {
 		body[fieldDate] = set
 	}
@@ -111,7 +111,7 @@ func (t *target) replacePassword(ctx context.Context, u User, s estate.Status, a
 
 // standbyNotInPairResult returns the result for an account that the source lists, but the integration lacks. An import never adds such an
 // account as the standby, because that could restore a pair that an operator has ended.
-func (t *target) standbyNotInPairResult(ctx context.Context, u User, s estate.Status, field string) fleet.Result {
+func (t *targetMount) standbyNotInPairResult(ctx context.Context, u User, s estate.Status, field string) fleet.Result {
 	var entry struct {
 		Standby string   `json:"standby_username"`
 		Former  []string `json:"former_usernames"`
@@ -138,6 +138,6 @@ func (t *target) standbyNotInPairResult(ctx context.Context, u User, s estate.St
 }
 
 // patchCommand returns the command that changes fields of s, in backticks for use in a sentence.
-func (t *target) patchCommand(s estate.Status, fields string) string {
+func (t *targetMount) patchCommand(s estate.Status, fields string) string {
 	return "`" + shell.Mount(t.mount).Patch("integrations/"+s.Name, fields) + "`"
 }

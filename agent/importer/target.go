@@ -22,8 +22,8 @@ type Engine interface {
 	Patch(ctx context.Context, mount, path string, fields engine.Fields, out any) (warnings []string, err error)
 }
 
-// A target is the mount to import into. It holds the mount's state from the start of the import.
-type target struct {
+// A targetMount is the mount to import into. It holds the mount's state from the start of the import.
+type targetMount struct {
 	engine        Engine
 	mount         string
 	retryRefused  bool
@@ -36,7 +36,7 @@ type target struct {
 func Import(
 	ctx context.Context, e Engine, mount estate.Mount, source ParsedSource, retryRefused bool, run func(context.Context, []fleet.Task) []fleet.Result,
 ) fleet.Report {
-	t := &target{
+	t := &targetMount{
 		engine:        e,
 		mount:         mount.Path,
 		retryRefused:  retryRefused,
@@ -62,10 +62,10 @@ func Import(
 			result.Name = u.integrationName()
 			exampleName = u.integrationName()
 		case result.Outcome == fleet.Planned:
-			result.Name = cmp.Or(u.printableName(), u.Where)
-			exampleName = cmp.Or(u.printableName(), "NAME")
+			result.Name = cmp.Or(u.nameUnlessPasswordLike(), u.Where)
+			exampleName = cmp.Or(u.nameUnlessPasswordLike(), "NAME")
 		default:
-			result.Name = cmp.Or(u.printableNameOnFailure(), u.Where)
+			result.Name = cmp.Or(u.nameForFailureMessage(), u.Where)
 		}
 
 		result.Warnings = slices.Concat(u.Warnings, result.Warnings)
@@ -86,7 +86,7 @@ func Import(
 }
 
 // getsDefaultModule reports whether u is a new user whose modules are left to the engine.
-func (t *target) getsDefaultModule(u User) bool {
+func (t *targetMount) getsDefaultModule(u User) bool {
 	_, stored := t.integrationOf(u)
 	return u.Err == nil && !stored && u.get("modules") == ""
 }
@@ -103,7 +103,7 @@ func byAccount(mount estate.Mount) map[account.ID]estate.Status {
 
 // integrationOf returns the stored integration that has the user's account. It also matches an integration of the same name by the source's
 // standby, because a pair that was ended after a rotation has only that account left.
-func (t *target) integrationOf(u User) (estate.Status, bool) {
+func (t *targetMount) integrationOf(u User) (estate.Status, bool) {
 	if u.Err != nil {
 		return estate.Status{}, false
 	}
@@ -116,7 +116,7 @@ func (t *target) integrationOf(u User) (estate.Status, bool) {
 }
 
 // planUserImport returns the work for one user, and reserves the name of a new integration. Call it in the order of the source.
-func (t *target) planUserImport(ctx context.Context, u User) func(ctx context.Context, dryRun bool) fleet.Result {
+func (t *targetMount) planUserImport(ctx context.Context, u User) func(ctx context.Context, dryRun bool) fleet.Result {
 	if s, found := t.integrationOf(u); found {
 		return func(ctx context.Context, dryRun bool) fleet.Result {
 			updated := t.replaceRefusedPasswords(ctx, u, s, dryRun)
@@ -141,7 +141,7 @@ func (t *target) planUserImport(ctx context.Context, u User) func(ctx context.Co
 	return func(ctx context.Context, dryRun bool) fleet.Result { return t.create(ctx, u, dryRun) }
 }
 
-func (t *target) create(ctx context.Context, u User, dryRun bool) fleet.Result {
+func (t *targetMount) create(ctx context.Context, u User, dryRun bool) fleet.Result {
 	result := t.send(ctx, t.engine.Write, u, u.integrationName(), u.request(), dryRun)
 	if result.Outcome.Succeeded() && u.get(fieldPassword) == "" {
 		result.Warnings = append(result.Warnings, "the source has no password, so applications can use only tokens")
@@ -151,7 +151,7 @@ func (t *target) create(ctx context.Context, u User, dryRun bool) fleet.Result {
 
 // send writes body to the named integration, so that the engine verifies the login and stores the values. In a dry run, the engine only
 // validates them.
-func (t *target) send(ctx context.Context, write fleet.Send, u User, name string, body engine.Fields, dryRun bool) fleet.Result {
+func (t *targetMount) send(ctx context.Context, write fleet.Send, u User, name string, body engine.Fields, dryRun bool) fleet.Result {
 	if t.retryRefused {
 		body["retry_refused"] = true
 	}

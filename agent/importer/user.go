@@ -46,15 +46,15 @@ type User struct {
 	Err      error  // why the user cannot be imported
 	Warnings []string
 
-	values           map[string]secret.Value // by field; all are secret, because a password may be in the wrong column
+	valuesByField    map[string]secret.Value // by field; all are secret, because a password may be in the wrong column
 	locationsByField map[string]string       // the column or key that each field was read from
 	columnsSeemRight bool                    // the cells seem to be in the right columns, because the password cell looks like a password
 	sourceLogins     []sourceLogin
 
-	hasAddress          bool // the record itself has an address
-	addressUnrecognized bool // the record's address is neither the host of --set server_url nor recognizable as a pod
-	otherSite           bool // the login was skipped because it belongs, or may belong, to another site
-	hostDisallowed      bool // the mount does not allow the server_url
+	recordHasAddress   bool // the record itself has an address
+	addressMayNotBePod bool // the record's address is neither the host of --set server_url nor recognizable as a pod
+	otherSite          bool // the login was skipped because it belongs, or may belong, to another site
+	hostDisallowed     bool // the mount does not allow the server_url
 
 	parts                 nameParts
 	nameSourceField       string       // the field that supplied the integration's name; empty if a KV path supplied it
@@ -72,8 +72,8 @@ type record struct {
 
 // A cell is a value with the name of its column or key.
 type cell struct {
-	text, columnOrKey string
-	siteURLLikelihood siteURLLikelihood
+	text, columnOrKey   string
+	urlColumnLikelihood urlColumnLikelihood
 }
 
 // A skipError explains why a row or secret that looks like a login was deliberately left out. It is reported as skipped, not as failed.
@@ -95,9 +95,9 @@ func trim(text string) string {
 
 func hasText(text string) bool { return trim(text) != "" }
 
-func (u User) get(field string) string { return u.values[field].Reveal() }
+func (u User) get(field string) string { return u.valuesByField[field].Reveal() }
 
-// integrationName returns the name of the integration. The name could be a misplaced password, so use printableName in messages.
+// integrationName returns the name of the integration. The name could be a misplaced password, so use nameUnlessPasswordLike in messages.
 func (u User) integrationName() string { return u.get(fieldName) }
 
 func (u User) serverURL() string { return u.get(fieldURL) }
@@ -112,10 +112,10 @@ func (u User) errorf(field, format string, args ...any) error {
 
 // newUser parses the cells of one user. After a mistake it sets Err and continues, because a failed user still counts as a duplicate.
 func (o Options) newUser(r record) User {
-	u := User{Where: r.where, values: map[string]secret.Value{}, locationsByField: map[string]string{}}
+	u := User{Where: r.where, valuesByField: map[string]secret.Value{}, locationsByField: map[string]string{}}
 	u.Warnings = o.cleanCells(r.fields)
 
-	pod := o.narrowToOneAddress(&u, r)
+	pod := o.chooseURLAndReturnHost(&u, r)
 	o.parseFields(&u, r.fields)
 	u.Err = cmp.Or(u.Err, u.checkFields())
 
@@ -125,7 +125,7 @@ func (o Options) newUser(r record) User {
 		u.hostDisallowed = o.AllowedHosts != nil && !oracle.HostAllowed(o.AllowedHosts, u.serverURL())
 
 		var err error
-		if u.hasAddress, err = r.checkSite(u.serverURL()); err != nil {
+		if u.recordHasAddress, err = r.checkSite(u.serverURL()); err != nil {
 			u.otherSite = true
 			u.Err = err
 		}
@@ -194,12 +194,12 @@ func (u *User) flagBadNameOrColumns(title, password string) {
 	}
 }
 
-// narrowToOneAddress reduces the record's server_url to one address. It returns the host and port of that address, even if it is no valid
+// chooseURLAndReturnHost reduces the record's server_url to one address. It returns the host and port of that address, even if it is no valid
 // server_url, or "" if the record has none.
-func (o Options) narrowToOneAddress(u *User, r record) string {
+func (o Options) chooseURLAndReturnHost(u *User, r record) string {
 	c := r.fields[fieldURL]
-	u.hasAddress = hasText(c.text)
-	if !u.hasAddress {
+	u.recordHasAddress = hasText(c.text)
+	if !u.recordHasAddress {
 		return ""
 	}
 
@@ -211,12 +211,12 @@ func (o Options) narrowToOneAddress(u *User, r record) string {
 
 	c.text = address
 	r.fields[fieldURL] = c
-	found := findSites(address, max(c.siteURLLikelihood, addressCertain))
+	found := findSites(address, max(c.urlColumnLikelihood, addressCertain))
 	if len(found) == 0 {
 		return ""
 	}
 
-	u.addressUnrecognized = o.isOtherSite(found[0])
+	u.addressMayNotBePod = o.isOtherSite(found[0])
 	return strings.TrimSuffix(found[0].hostPort(), ":443")
 }
 
@@ -241,7 +241,7 @@ func (o Options) parseFields(u *User, cells map[string]cell) {
 		if value, err := f.parse(c.text); err != nil {
 			u.Err = cmp.Or(u.Err, u.errorf(f.name, "%w", err))
 		} else if value != "" {
-			u.values[f.name] = secret.New(value)
+			u.valuesByField[f.name] = secret.New(value)
 		}
 	}
 }
@@ -297,7 +297,7 @@ func (u User) accounts(yield func(string, account.ID) bool) {
 // request returns the request body that creates the integration. With cas=0, the engine refuses to overwrite an integration.
 func (u User) request() engine.Fields {
 	body := engine.Fields{"cas": 0, "auto_rotate": false}
-	for field, value := range u.values {
+	for field, value := range u.valuesByField {
 		if field != fieldName {
 			body[field] = value
 		}
@@ -305,9 +305,9 @@ func (u User) request() engine.Fields {
 	return body
 }
 
-// printableName returns the integration's name for display, or "" if the name might be a password from the wrong column. Use it until a
+// nameUnlessPasswordLike returns the integration's name for display, or "" if the name might be a password from the wrong column. Use it until a
 // successful login to Oracle has shown that the columns are right.
-func (u User) printableName() string {
+func (u User) nameUnlessPasswordLike() string {
 	origin := u.get(u.nameSourceField)
 	doubtful := (len(origin) >= input.MinPassword && !resemblesUsername(origin)) || (!u.columnsSeemRight && input.ResemblesWeakPassword(origin))
 	if input.ResemblesPassword(origin) || (u.nameSourceField == fieldUsername && (doubtful || origin == "")) {
@@ -316,13 +316,13 @@ func (u User) printableName() string {
 	return u.integrationName()
 }
 
-// printableNameOnFailure returns the name to display for a user whose import failed, or "" if the name might be a password. It is stricter
-// than printableName: swapped columns are a likely cause of failure, so the password cell must also look like a password.
-func (u User) printableNameOnFailure() string {
+// nameForFailureMessage returns the name to display for a user whose import failed, or "" if the name might be a password. It is stricter
+// than nameUnlessPasswordLike: swapped columns are a likely cause of failure, so the password cell must also look like a password.
+func (u User) nameForFailureMessage() string {
 	if !u.columnsSeemRight || u.nameSourceField == "" { // if the name came from a KV path, the caller shows that path instead
 		return ""
 	}
-	return u.printableName()
+	return u.nameUnlessPasswordLike()
 }
 
 // redact replaces the user's names and passwords in a message from Vault with placeholders such as PASSWORD.
@@ -337,7 +337,7 @@ func (u User) redact(message string) string {
 		// Skip short values and passwords that are plain words. They could match ordinary words of the message, and a reader could then
 		// guess the value from the words that were replaced.
 		isWord := isSecret(field) && strings.TrimFunc(value, unicode.IsLetter) == ""
-		if len(value) >= input.MinPassword && !isWord && !strings.EqualFold(value, u.printableNameOnFailure()) {
+		if len(value) >= input.MinPassword && !isWord && !strings.EqualFold(value, u.nameForFailureMessage()) {
 			pairs = append(pairs, strconv.Quote(value), mark, value, mark, strings.ToLower(value), mark)
 		}
 	}

@@ -29,7 +29,7 @@ func TestPasswordLikeNameIsNotShown(t *testing.T) {
 		canary + ",SvcGL2024":            {},
 	} {
 		u := read(t, "user,password\n"+row, options()).Users[0]
-		if got := [2]string{u.printableName(), u.printableNameOnFailure()}; got != want {
+		if got := [2]string{u.nameUnlessPasswordLike(), u.nameForFailureMessage()}; got != want {
 			t.Errorf("%s: got %q, want %q", row, got, want)
 		}
 	}

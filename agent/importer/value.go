@@ -27,8 +27,8 @@ func parseName(text string) (string, error) {
 	return text, nil
 }
 
-// parseURL returns a pod's base URL, given its host name or the URL of any of its pages.
-func parseURL(text string) (string, error) {
+// parsePodURL returns a pod's base URL, given its host name or the URL of any of its pages.
+func parsePodURL(text string) (string, error) {
 	if !strings.Contains(text, "://") {
 		text = "https://" + text
 	}

@@ -25,9 +25,9 @@ type Source interface {
 
 // ReceiverBacklog describes the pending messages of one receiver.
 type ReceiverBacklog struct {
-	Receiver string
-	Count    int
-	Since    time.Time // since when the oldest message has waited or the receiver has failed its test; otherwise zero
+	Receiver              string
+	Count                 int
+	WaitingOrFailingSince time.Time // since when the oldest message has waited or the receiver has failed its test; otherwise zero
 }
 
 // NotificationCount is the number of messages for one combination of receiver and delivery result.
@@ -37,14 +37,14 @@ type NotificationCount struct {
 	Count    int64 // since the agent started
 }
 
-// Version identifies the build.
-type Version struct {
+// BuildInfo identifies the build.
+type BuildInfo struct {
 	Version string
 	Commit  string
 }
 
 // New returns the collector for the daemon's metrics.
-func New(source Source, version Version) prometheus.Collector {
+func New(source Source, version BuildInfo) prometheus.Collector {
 	// Emit the states in sorted order, so that the registry need not reorder up to 130,000 series.
 	return &collector{
 		source:  source,
@@ -56,7 +56,7 @@ func New(source Source, version Version) prometheus.Collector {
 
 type collector struct {
 	source  Source
-	version Version
+	version BuildInfo
 	descs   descs
 	states  []account.State
 }
@@ -71,7 +71,7 @@ func (c *collector) Describe(into chan<- *prometheus.Desc) {
 // Collect implements prometheus.Collector. It computes all series from one snapshot.
 func (c *collector) Collect(into chan<- prometheus.Metric) {
 	now := clock.Monotonic()
-	s := scrape{collector: c, into: into, now: now, pairs: labelPairs{}, values: gaugeValues{}}
+	s := scrape{collector: c, into: into, now: now, labelPairCache: labelPairs{}, gaugeValueCache: gaugeValues{}}
 
 	// A duplicate series would log an error at each scrape, so a repeated mount or receiver is skipped.
 	mounts := seenLabelValues{}
@@ -87,7 +87,7 @@ func (c *collector) Collect(into chan<- prometheus.Metric) {
 	for _, backlog := range backlogs {
 		if name := backlog.Receiver; receivers.add(name) {
 			s.emitGauge(c.descs.notificationsPending, float64(backlog.Count), name)
-			s.emitTimestamp(c.descs.notificationsPendingSince, &backlog.Since, name)
+			s.emitTimestamp(c.descs.notificationsPendingSince, &backlog.WaitingOrFailingSince, name)
 		}
 	}
 
@@ -105,10 +105,10 @@ func (c *collector) Collect(into chan<- prometheus.Metric) {
 // scrape holds the state of one call of Collect.
 type scrape struct {
 	*collector
-	into   chan<- prometheus.Metric
-	now    time.Time
-	pairs  labelPairs
-	values gaugeValues
+	into            chan<- prometheus.Metric
+	now             time.Time
+	labelPairCache  labelPairs
+	gaugeValueCache gaugeValues
 }
 
 func (s scrape) emitMount(label string, mount estate.Mount) {
@@ -121,7 +121,7 @@ func (s scrape) emitMount(label string, mount estate.Mount) {
 	for _, status := range mount.Statuses {
 		if name := status.Name; names.add(name) {
 			s.emitIntegration(label, name, status)
-			if mount.ExpiringDirectory(status) != "" {
+			if mount.ExpiringDirectoryCausing(status) != "" {
 				s.emitGauge(s.descs.directoryExpiring, 1, label, name)
 			}
 		}
@@ -234,7 +234,7 @@ func (s scrape) emitTimestamp(f *family, at *time.Time, labelValues ...string) {
 }
 
 func (s scrape) emitGauge(f *family, value float64, labelValues ...string) {
-	s.into <- gaugeSample{desc: f.desc, labels: s.pairs.of(f.labels, labelValues), value: s.values.getOrCreate(value)}
+	s.into <- gaugeSample{desc: f.desc, labels: s.labelPairCache.of(f.labels, labelValues), value: s.gaugeValueCache.getOrCreate(value)}
 }
 
 func boolValue(is bool) float64 {

@@ -34,7 +34,7 @@ func (s *fakeSource) Notifications() []metrics.NotificationCount { return s.noti
 func (s *fakeSource) Waiting() []metrics.ReceiverBacklog { return s.waiting }
 func (s *fakeSource) Stored() bool                       { return !s.unstored }
 
-var build = metrics.Version{Version: "v1.2.3", Commit: "abcdef"}
+var build = metrics.BuildInfo{Version: "v1.2.3", Commit: "abcdef"}
 
 func unixTime(seconds int64) *time.Time {
 	t := time.Unix(seconds, 0)
@@ -46,7 +46,7 @@ func fullStatus(name string) estate.Status {
 	return estate.Status{
 		Mount: "m", Name: name, State: account.StateExpiring, Expiry: unixTime(1), LastCheck: unixTime(2), LastSuccess: unixTime(3),
 		NextCheck: unixTime(4), LastRotation: unixTime(5), NextRotation: unixTime(6), Held: true, Reason: account.ReasonExpiring,
-		Modules: map[string]estate.Module{"GL": {Result: "accessible"}, "AP": {Result: "empty"}, "AR": {Result: "forbidden"}},
+		Modules: map[string]estate.ModuleFinding{"GL": {Result: "accessible"}, "AP": {Result: "empty"}, "AR": {Result: "forbidden"}},
 		Access:  account.AccessBoth, Usage: estate.PasswordUsage{LastRead: unixTime(7)}, Severity: account.SeverityWarning,
 	}
 }
@@ -136,7 +136,7 @@ func TestScrapeHasEverySeries(t *testing.T) {
 	series := scrape(t, &fakeSource{
 		mounts: []estate.Mount{mount}, expiry: time.Unix(99, 0),
 		notifications: []metrics.NotificationCount{{Receiver: "ops", Result: "delivered", Count: 7}, {Receiver: "ops", Result: "failed"}},
-		waiting:       []metrics.ReceiverBacklog{{Receiver: "ops", Count: 3, Since: time.Unix(77, 0)}, {Receiver: "idle"}},
+		waiting:       []metrics.ReceiverBacklog{{Receiver: "ops", Count: 3, WaitingOrFailingSince: time.Unix(77, 0)}, {Receiver: "idle"}},
 	})
 
 	want := map[string]string{
@@ -219,7 +219,7 @@ func TestUnknownValuesHaveNoSeries(t *testing.T) {
 	for name, status := range map[string]estate.Status{
 		"never checked":    {Name: "a", State: account.StateUnchecked},
 		"zero times":       {Name: "a", Expiry: zero, LastCheck: zero, LastSuccess: zero, NextCheck: zero, LastRotation: zero, NextRotation: zero},
-		"empty module map": {Name: "a", Modules: map[string]estate.Module{}},
+		"empty module map": {Name: "a", Modules: map[string]estate.ModuleFinding{}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -288,7 +288,7 @@ func TestUnusualLabelValuesDoNotBreakScrape(t *testing.T) {
 
 	for _, text := range odd {
 		status := fullStatus(text)
-		status.Modules = map[string]estate.Module{text: {}}
+		status.Modules = map[string]estate.ModuleFinding{text: {}}
 		statuses = append(statuses, status)
 	}
 
@@ -323,7 +323,7 @@ func TestMetricsPassPrometheusLint(t *testing.T) {
 		},
 		expiry:        time.Unix(9, 0),
 		notifications: []metrics.NotificationCount{{Receiver: "ops", Result: "delivered"}},
-		waiting:       []metrics.ReceiverBacklog{{Receiver: "ops", Count: 1, Since: time.Unix(9, 0)}},
+		waiting:       []metrics.ReceiverBacklog{{Receiver: "ops", Count: 1, WaitingOrFailingSince: time.Unix(9, 0)}},
 	}
 
 	registry := register(t, s)

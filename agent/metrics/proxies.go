@@ -16,28 +16,28 @@ type Proxy interface {
 	BlockedURLPathCount() int
 }
 
-// ProxiedIntegration identifies an integration by mount and name. The gauges of all proxies for that integration are added up.
-type ProxiedIntegration struct{ Mount, Name string }
+// IntegrationRef identifies an integration by mount and name. The gauges of all proxies for that integration are added up.
+type IntegrationRef struct{ Mount, Name string }
 
 // NewProxyGauges returns a collector for the state of proxies. The map must not change once it is registered.
-func NewProxyGauges(proxies map[ProxiedIntegration][]Proxy) prometheus.Collector {
+func NewProxyGauges(proxies map[IntegrationRef][]Proxy) prometheus.Collector {
 	labels := []string{"mount", "name"}
 	return proxyGauges{
 		proxies:         proxies,
 		waitingRequests: prometheus.NewDesc(prefix+"proxy_waiting_requests", "Requests that the proxy has not sent to Oracle yet.", labels, nil),
-		heldPaths:       prometheus.NewDesc(prefix+"proxy_held_paths", "Paths that the proxy holds after a 401.", labels, nil),
+		blockedURLPaths: prometheus.NewDesc(prefix+"proxy_held_paths", "Paths that the proxy holds after a 401.", labels, nil),
 	}
 }
 
 type proxyGauges struct {
-	proxies                    map[ProxiedIntegration][]Proxy
-	waitingRequests, heldPaths *prometheus.Desc
+	proxies                          map[IntegrationRef][]Proxy
+	waitingRequests, blockedURLPaths *prometheus.Desc
 }
 
 // Describe implements prometheus.Collector.
 func (g proxyGauges) Describe(out chan<- *prometheus.Desc) {
 	out <- g.waitingRequests
-	out <- g.heldPaths
+	out <- g.blockedURLPaths
 }
 
 // Collect implements prometheus.Collector.
@@ -50,6 +50,6 @@ func (g proxyGauges) Collect(out chan<- prometheus.Metric) {
 			held += p.BlockedURLPathCount()
 		}
 		out <- prometheus.MustNewConstMetric(g.waitingRequests, prometheus.GaugeValue, float64(waiting), name.Mount, name.Name)
-		out <- prometheus.MustNewConstMetric(g.heldPaths, prometheus.GaugeValue, float64(held), name.Mount, name.Name)
+		out <- prometheus.MustNewConstMetric(g.blockedURLPaths, prometheus.GaugeValue, float64(held), name.Mount, name.Name)
 	}
 }

@@ -19,7 +19,7 @@ func (p *planner) announce(i Incident) {
 	e.OutageMembers = mergedOutageMembers(i, before)
 	e.AnnouncedMembers = keysOf(i.Members)
 	delete(e.SentAtByFingerprint, recentPodAdviceKey)
-	if i.HasPodAdvice {
+	if i.HasPodWideAdvice {
 		e = e.afterMessageSent(recentPodAdviceKey, p.now)
 	}
 	p.sentLog.Entries[i.Key] = e
@@ -55,7 +55,7 @@ func (p *planner) entryForAnnouncement(i Incident, baseID string) SentIncident {
 	e.Name = i.Name
 	e.ServerURL = i.ServerURL
 	e.About = i.About
-	e.LatestOnsetAt = cmp.Or(i.LatestOnsetAt, p.reasonBeganAt(i))
+	e.LastMemberOnsetAt = cmp.Or(i.LastMemberOnsetAt, p.reasonBeganAt(i))
 	e.Since = i.Since
 	if e.Since.IsZero() {
 		e.Since = p.now

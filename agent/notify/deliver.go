@@ -22,7 +22,7 @@ func (n *Notifier) Run(ctx context.Context) {
 	writerCtx, stopWriter := context.WithCancel(context.WithoutCancel(ctx))
 	writerEnded := make(chan struct{})
 	go func() {
-		n.writeLoop(writerCtx)
+		n.saveStateLoop(writerCtx)
 		close(writerEnded)
 	}()
 
@@ -40,7 +40,7 @@ func (n *Notifier) Run(ctx context.Context) {
 	for _, d := range running {
 		<-d.ended
 	}
-	stopWriter() // makes writeLoop store the state one last time
+	stopWriter() // makes saveStateLoop store the state one last time
 	waitForWake(context.WithoutCancel(ctx), writerEnded, storeTimeout)
 }
 
@@ -198,7 +198,7 @@ func (n *Notifier) recordDelivery(name string, q retryState, m receiver.Message,
 	q, shouldLog := q.afterAttempt(m.ID, err, clock.Monotonic(), randomFraction())
 	if err != nil {
 		n.count(name, Failed, 1)
-		n.failures[name] = n.failures[name].after(err, clock.Monotonic())
+		n.failures[name] = n.failures[name].afterFailedDelivery(err, clock.Monotonic())
 		if shouldLog {
 			log.Warn("notification not delivered; will retry", "id", m.ID, "error", err)
 		}

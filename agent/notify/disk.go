@@ -169,14 +169,14 @@ func load(disk Disk) (state State, warning string, mustRename bool) {
 	return State{}, fmt.Sprintf("%s: it was renamed to %s, and all open problems are sent again", problem, newName), false
 }
 
-// preservingDisk is a Disk that renames an unreadable state file before the first write, so that the file is not overwritten.
-type preservingDisk struct {
+// setAsideOnWriteDisk is a Disk that renames an unreadable state file before the first write, so that the file is not overwritten.
+type setAsideOnWriteDisk struct {
 	Disk
 	mustRename bool
 }
 
 // Write implements Disk.
-func (d *preservingDisk) Write(data []byte) error {
+func (d *setAsideOnWriteDisk) Write(data []byte) error {
 	if d.mustRename {
 		if _, err := d.SetAside(); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("rename the unreadable record: %w", err)

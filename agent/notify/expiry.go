@@ -74,7 +74,7 @@ func (p *planner) remindOfBatch(passwords []ExpiringPassword) {
 
 // groupKey returns the key of the passwords that can share a reminder with e.
 func (e ExpiringPassword) groupKey() string {
-	return fmt.Sprintln(e.Mount, estate.PodOf(e.ServerURL), e.expiryDate(), e.ThresholdDays, e.ExpiresByPolicyOnly)
+	return fmt.Sprintln(e.Mount, estate.PodHostPort(e.ServerURL), e.expiryDate(), e.ThresholdDays, e.ExpiresByPolicyOnly)
 }
 
 // needsExpiryReminder reports whether a reminder of the password's expiry is due for this receiver.
@@ -86,7 +86,7 @@ func (p *planner) needsExpiryReminder(password ExpiringPassword, hasCriticalAler
 		// A critical reminder never waits, and is sent again whenever no critical alert is open.
 		return !password.alreadyReminded || !hasCriticalAlert
 	}
-	return !password.alreadyReminded && !p.quiet && !p.expiryReminderWaits(password)
+	return !password.alreadyReminded && !p.inQuietHours && !p.expiryReminderWaits(password)
 }
 
 // criticalAlerts returns the keys that have an open critical alert, either their own or the reminder of a group.
@@ -110,7 +110,7 @@ func (p *planner) criticalAlerts() map[string]bool {
 func (p *planner) expiryReminderWaits(due ExpiringPassword) bool {
 	// The reminder waits during another critical problem, until the receiver has been told that the problem is over.
 	const expiring = string(account.ReasonExpiring)
-	if i := p.current[due.Key]; i.Severity == account.SeverityCritical && i.Reason != expiring {
+	if i := p.incidentsByKey[due.Key]; i.Severity == account.SeverityCritical && i.Reason != expiring {
 		return true
 	}
 	if e := p.sentLog.Entries[due.Key]; e.isOpenCriticalProblem() && e.Reason != expiring {
@@ -125,7 +125,7 @@ func (p *planner) expiryReminderWaits(due ExpiringPassword) bool {
 // date, so a reminder that is only a warning would be redundant.
 func (p *planner) alertedInLast24Hours(key string) bool {
 	e, known := p.sentLog.Entries[key]
-	return known && e.hasOwnAlert() && e.Group == "" && !e.isExpiryReminder() && elapsed(e.ChangeSentAt, p.now) < account.Day
+	return known && e.hasOwnAlert() && e.GroupKey == "" && !e.isExpiryReminder() && elapsed(e.ChangeSentAt, p.now) < account.Day
 }
 
 // remindOfPassword adds the expiry reminder for one password.
@@ -147,7 +147,7 @@ func (p *planner) remindOfPassword(due ExpiringPassword) {
 
 	// The reminder is sent as part of the password's open incident. If that incident belongs to a group, it has then had a message of its
 	// own, and so needs its own resolved message.
-	if e.Group != "" && e.SuspendedExpiryWarning == nil {
+	if e.GroupKey != "" && e.SuspendedExpiryWarning == nil {
 		e.AlsoAnnouncedAlone = true
 		p.sentLog.Entries[due.Key] = e
 	}
@@ -182,7 +182,7 @@ func (p *planner) expiryReminderOf(due ExpiringPassword) receiver.Message {
 	}
 
 	// StateExpiry means that nothing else is wrong, so a current incident's state takes its place.
-	if i, current := p.current[due.Key]; current {
+	if i, current := p.incidentsByKey[due.Key]; current {
 		m.State = i.State
 		m.Reason = i.Reason
 		m.Since = i.Since
@@ -228,7 +228,7 @@ func (p *planner) announceGroupReminder(m receiver.Message, first ExpiringPasswo
 // groupReminderOf returns the reminder for a group of passwords, without an ID.
 func (p *planner) groupReminderOf(passwords []ExpiringPassword) receiver.Message {
 	first := passwords[0]
-	key := keyOf("expiry", first.Mount, estate.PodOf(first.ServerURL), first.expiryDate())
+	key := keyOf("expiry", first.Mount, estate.PodHostPort(first.ServerURL), first.expiryDate())
 	verb := "expire"
 	if first.ExpiresByPolicyOnly {
 		key += "/max-age"
@@ -254,7 +254,7 @@ func (p *planner) groupReminderOf(passwords []ExpiringPassword) receiver.Message
 		Kind:                 receiver.Expiry,
 		Severity:             first.Severity,
 		State:                StateExpiry,
-		Title:                fmt.Sprintf("%s: %d passwords %s %s", estate.PodOf(first.ServerURL), len(passwords), verb, inDays(first.ThresholdDays)),
+		Title:                fmt.Sprintf("%s: %d passwords %s %s", estate.PodHostPort(first.ServerURL), len(passwords), verb, inDays(first.ThresholdDays)),
 		Text:                 groupMessageText("", members),
 		RepairCommand:        sharedRepairCommand(members),
 		Time:                 p.now,

@@ -32,13 +32,13 @@ func (p *planner) coveredByExpiryReminders(i Incident) bool {
 	return password.ThresholdDays > 0 && !password.NeedsNoReminder
 }
 
-// dateKey returns a key that e shares with the passwords of its pod that expire on the same date. A directory's password needs different
+// reminderGroupKey returns a key that e shares with the passwords of its pod that expire on the same date. A directory's password needs different
 // advice, so it has a key of its own.
-func (e ExpiringPassword) dateKey() string {
+func (e ExpiringPassword) reminderGroupKey() string {
 	if e.OfDirectory {
 		return e.Key
 	}
-	return fmt.Sprintln(e.Mount, estate.PodOf(e.ServerURL), e.expiryDate(), e.ExpiresByPolicyOnly)
+	return fmt.Sprintln(e.Mount, estate.PodHostPort(e.ServerURL), e.expiryDate(), e.ExpiresByPolicyOnly)
 }
 
 // remindByDate adds one reminder for each pod and expiry date of the due passwords. The reminder also lists the passwords of that pod and
@@ -54,16 +54,16 @@ func (p *planner) remindByDate(due []ExpiringPassword) {
 	}
 	others := map[string][]ExpiringPassword{}
 	for _, password := range p.findings.Expiries {
-		if key := password.dateKey(); !password.NeedsNoReminder && !isDue[password.Key] {
+		if key := password.reminderGroupKey(); !password.NeedsNoReminder && !isDue[password.Key] {
 			others[key] = append(others[key], password)
 		}
 	}
 
 	// The due password that expires first gives the message its threshold, its severity and its advice.
-	for _, passwords := range partition(due, ExpiringPassword.dateKey) {
+	for _, passwords := range partition(due, ExpiringPassword.reminderGroupKey) {
 		slices.SortStableFunc(passwords, func(a, z ExpiringPassword) int { return a.ExpiresAt.Compare(z.ExpiresAt) })
 		first := passwords[0]
-		for _, other := range others[first.dateKey()] {
+		for _, other := range others[first.reminderGroupKey()] {
 			if !p.reminded(other, first.ThresholdDays) {
 				passwords = append(passwords, other)
 			}
@@ -72,13 +72,13 @@ func (p *planner) remindByDate(due []ExpiringPassword) {
 		for _, password := range passwords {
 			p.recordReminder(password, first.ThresholdDays)
 		}
-		p.remindInDateThread(passwords)
+		p.remindOfSameDayExpiries(passwords)
 	}
 }
 
-// remindInDateThread adds one reminder for passwords that expire on one date. It continues the open thread of that date, even if only one
+// remindOfSameDayExpiries adds one reminder for passwords that expire on one date. It continues the open thread of that date, even if only one
 // password is left.
-func (p *planner) remindInDateThread(passwords []ExpiringPassword) {
+func (p *planner) remindOfSameDayExpiries(passwords []ExpiringPassword) {
 	first := passwords[0]
 	m := p.groupReminderOf(passwords)
 	group := p.sentLog.Entries[m.ProblemKey]

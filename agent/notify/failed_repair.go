@@ -11,8 +11,8 @@ import (
 // failed logins. The problem is unchanged, which normally causes no message. But people may have stopped applications until the engine has
 // logged in, and are waiting for the result.
 
-// repairFailed reports whether Oracle has rejected the login of a release, or of the rotation that repairs a pair.
-func (i Incident) repairFailed() bool {
+// repairLoginRefused reports whether Oracle has rejected the login of a release, or of the rotation that repairs a pair.
+func (i Incident) repairLoginRefused() bool {
 	return i.Symptom.RefusedAfterRelease || i.Symptom.NewPasswordRefused
 }
 
@@ -24,7 +24,7 @@ func (e SentIncident) hasUnreportedFailedRepair(i Incident, now time.Time) bool 
 	if e.Fingerprint == endedPasswordFingerprint && toldToday {
 		return false // report once a day, because the engine tries again after each lock that ends by itself
 	}
-	return (found || i.repairFailed()) && i.Symptom.PasswordRefusedAt.After(told)
+	return (found || i.repairLoginRefused()) && i.Symptom.PasswordRefusedAt.After(told)
 }
 
 // withFailedRepairReported returns e with the last rejected login of i recorded as reported, so that a later rejection counts as a failed
@@ -32,7 +32,7 @@ func (e SentIncident) hasUnreportedFailedRepair(i Incident, now time.Time) bool 
 // the login instead of the current time, because Vault's clock may differ from the agent's.
 func (e SentIncident) withFailedRepairReported(i Incident) SentIncident {
 	_, found := e.SentAtByFingerprint[recentFailedReleaseKey]
-	if !i.Symptom.PasswordRefusedAt.IsZero() && (found || i.repairFailed() || i.Symptom.NextFailedLoginLocks) {
+	if !i.Symptom.PasswordRefusedAt.IsZero() && (found || i.repairLoginRefused() || i.Symptom.NextFailedLoginLocks) {
 		recent := map[string]time.Time{}
 		maps.Copy(recent, e.SentAtByFingerprint)
 		recent[recentFailedReleaseKey] = i.Symptom.PasswordRefusedAt
@@ -45,8 +45,8 @@ func (e SentIncident) withFailedRepairReported(i Incident) SentIncident {
 // that a message about the group lists it within an hour.
 func (p *planner) announceFailedRepair(i Incident, e SentIncident) {
 	p.sentLog.Entries[i.Key] = e.withFailedRepairReported(i)
-	if group := p.sentLog.Entries[e.Group]; group.isOpen() {
-		p.sentLog.Entries[e.Group] = group.withMembersUnannounced(e.Group, func(member string) bool { return member == i.Key })
+	if group := p.sentLog.Entries[e.GroupKey]; group.isOpen() {
+		p.sentLog.Entries[e.GroupKey] = group.withMembersUnannounced(e.GroupKey, func(member string) bool { return member == i.Key })
 		return
 	}
 	p.announceAgain(i)

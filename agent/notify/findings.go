@@ -36,18 +36,18 @@ func (d MountDownTimes) After(snapshot estate.Snapshot, now time.Time) MountDown
 // FindingsOf returns the incidents and upcoming expiries in snapshot. For an unreadable mount it uses the last known data.
 func FindingsOf(snapshot estate.Snapshot, down MountDownTimes, now time.Time) Findings {
 	f := Findings{
-		IncidentKeysToKeepOpen: map[string]bool{},
-		ExplainedByDirectory:   map[string]bool{},
-		NeverReadMounts:        map[string]bool{},
-		ConfiguredMounts:       map[string]bool{},
-		EmptyMounts:            map[string]bool{},
-		VerifiedAt:             map[string]time.Time{},
-		StatesByKey:            map[string]string{},
-		PauseMessages:          map[string]string{},
-		PasswordDatesByKey:     map[string]PasswordDates{},
-		OnlyTokens:             map[string]bool{},
-		NamespaceByMount:       map[string]string{},
-		PasswordEndDateByMount: map[string]time.Time{},
+		IncidentKeysToKeepOpen:     map[string]bool{},
+		ExplainedByDirectoryExpiry: map[string]bool{},
+		NeverReadMounts:            map[string]bool{},
+		ConfiguredMounts:           map[string]bool{},
+		EmptyMounts:                map[string]bool{},
+		VerifiedAt:                 map[string]time.Time{},
+		StatesByKey:                map[string]string{},
+		PauseMessages:              map[string]string{},
+		PasswordDatesByKey:         map[string]PasswordDates{},
+		HasNoPasswordByKey:         map[string]bool{},
+		NamespaceByMount:           map[string]string{},
+		PasswordEndDateByMount:     map[string]time.Time{},
 	}
 
 	for _, mount := range snapshot.Mounts {
@@ -69,12 +69,12 @@ func FindingsOf(snapshot estate.Snapshot, down MountDownTimes, now time.Time) Fi
 type failingByHost map[string][]Incident
 
 func (h failingByHost) add(i Incident) {
-	host := estate.PodOf(i.ServerURL)
+	host := estate.PodHostPort(i.ServerURL)
 	h[host] = append(h[host], i)
 }
 
-// mountFaults holds what the whole mount shows about the problems of its integrations.
-type mountFaults struct {
+// incidentSuppressors holds what the whole mount shows about the problems of its integrations.
+type incidentSuppressors struct {
 	failingSigners    map[string]bool // the signers in trouble
 	briefModuleErrors map[string]bool // the integrations whose problem is a module's error that may be transient
 }
@@ -100,7 +100,7 @@ func (f *Findings) addMount(mount estate.Mount, down MountDownTimes, now time.Ti
 	// The order matters. A failing signer is reported in place of its integrations, and an unreachable directory waits for the checks of
 	// the integrations on its host.
 	failing := failingByHost{}
-	faults := mountFaults{failingSigners: f.addSigners(mount, failing, now), briefModuleErrors: mount.TransientFaultIntegrations(now)}
+	faults := incidentSuppressors{failingSigners: f.addSigners(mount, failing, now), briefModuleErrors: mount.TransientModuleFaultsByName(now)}
 	for _, status := range mount.Statuses {
 		f.addIntegration(mount, status, failing, faults, now)
 		f.addRoleChange(status, now)

@@ -58,7 +58,7 @@ func (f *Findings) addDirectory(directory estate.Directory, failing failingByHos
 
 	// One failed lookup makes a directory unreachable, so it is only suspected until a retry shows that the failure lasts. It is also only
 	// suspected while others on its host are, because their checks decide whether the host has an outage.
-	incident.SuspectedUnreachable = directory.BrieflyUnreachable(now) || slices.ContainsFunc(failing[estate.PodOf(directory.URL)], isSuspectedUnreachable)
+	incident.SuspectedUnreachable = directory.BrieflyUnreachable(now) || slices.ContainsFunc(failing[estate.PodHostPort(directory.URL)], isSuspectedUnreachable)
 	failing.add(incident)
 }
 

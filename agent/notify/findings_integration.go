@@ -14,7 +14,7 @@ import (
 const unconfirmedAfter = 2 * time.Minute
 
 // addIntegration records an integration's state and expiry, and adds an incident if it has a problem that nothing else reports.
-func (f *Findings) addIntegration(mount estate.Mount, status estate.Status, failing failingByHost, faults mountFaults, now time.Time) {
+func (f *Findings) addIntegration(mount estate.Mount, status estate.Status, failing failingByHost, faults incidentSuppressors, now time.Time) {
 	key := keyOf("integration", status.Mount, status.Name)
 	f.StatesByKey[key] = string(status.State)
 	f.noteVerified(key, status.StateSince, status.LastCheck)
@@ -22,11 +22,11 @@ func (f *Findings) addIntegration(mount estate.Mount, status estate.Status, fail
 		f.PauseMessages[key] = status.Message
 	}
 	if status.Access == account.AccessToken {
-		f.OnlyTokens[key] = true
+		f.HasNoPasswordByKey[key] = true
 	}
 
 	if mayBeUnreachable(status, now) {
-		failing.add(suspectedIncidentOf(key, status, now))
+		failing.add(maybeUnreachableIncidentOf(key, status, now))
 	}
 	expiryIsCritical := f.addExpiry(key, status, now)
 	if status.Severity == account.SeverityOK {
@@ -39,9 +39,9 @@ func (f *Findings) addIntegration(mount estate.Mount, status estate.Status, fail
 		f.IncidentKeysToKeepOpen[key] = true
 	case status.Reason == account.ReasonExpiring && (expiryIsCritical || status.RotatesInTime(now)):
 		// No warning is needed: either a critical expiry reminder is sent instead, or a rotation will replace the password in time.
-	case mount.ExpiringDirectory(status) != "":
+	case mount.ExpiringDirectoryCausing(status) != "":
 		// The directory's own password is expiring, and the reminders about that password report the problem.
-		f.ExplainedByDirectory[key] = true
+		f.ExplainedByDirectoryExpiry[key] = true
 	case faults.failingSigners[signer]:
 		// The signer is reported once, not for each of its integrations. An earlier incident of the integration stays open meanwhile,
 		// unless the integration is ok or expiring.
@@ -125,12 +125,12 @@ func integrationInfoOf(status estate.Status) receiver.IntegrationInfo {
 // mayBeUnreachable reports whether the last check of an integration has failed, and further checks will show whether it is unreachable.
 func mayBeUnreachable(status estate.Status, now time.Time) bool {
 	checked := status.State.LoginWorks() || status.State == account.StateUnchecked
-	return status.InconclusiveCheckCount > 0 && checked && !status.HeldAt(now) && !status.PausedAt(now)
+	return status.InconclusiveCheckCount > 0 && checked && !status.HeldAt(now) && !status.IsPausedAt(now)
 }
 
-// suspectedIncidentOf returns the incident of an integration that may be unreachable, for FailingHost.Failing. The incident has the lowest
+// maybeUnreachableIncidentOf returns the incident of an integration that may be unreachable, for FailingHost.Failing. The incident has the lowest
 // severity, and begins at the integration's last check.
-func suspectedIncidentOf(key string, status estate.Status, now time.Time) Incident {
+func maybeUnreachableIncidentOf(key string, status estate.Status, now time.Time) Incident {
 	incident := hostIncidentOf(key, status, now)
 	incident.SuspectedUnreachable = true
 	incident.Severity = account.SeverityOK

@@ -15,8 +15,8 @@ func (f *Findings) narrowedToScope(s, last receiverScope) Findings {
 	}
 
 	own.receiverScope = s
-	own.lastReceiverScope = last
-	own.Incidents = filter(f.Incidents, func(i *Incident) bool { return !own.excludes(i.Key) })
+	own.previousReceiverScope = last
+	own.Incidents = filter(f.Incidents, func(i *Incident) bool { return !own.existsOutsideReceiverScope(i.Key) })
 	own.Expiries = filter(f.Expiries, func(e *ExpiringPassword) bool { return s[e.Key] })
 	own.RoleChanges = filter(f.RoleChanges, func(i *Incident) bool { return s.Includes(i.Mount, i.Name) })
 
@@ -37,8 +37,8 @@ func (f *Findings) narrowedToScope(s, last receiverScope) Findings {
 	return own
 }
 
-// excludes reports whether the integration, directory, signer or receiver with this key exists outside the scope.
-func (f *Findings) excludes(key string) bool {
+// existsOutsideReceiverScope reports whether the integration, directory, signer or receiver with this key exists outside the scope.
+func (f *Findings) existsOutsideReceiverScope(key string) bool {
 	if f.receiverScope == nil || f.receiverScope[key] {
 		return false
 	}
@@ -48,7 +48,7 @@ func (f *Findings) excludes(key string) bool {
 
 // enteredOrLeftScope reports whether the subject with this key has just entered or left the scope.
 func (f *Findings) enteredOrLeftScope(key string) bool {
-	return f.receiverScope[key] != f.lastReceiverScope[key]
+	return f.receiverScope[key] != f.previousReceiverScope[key]
 }
 
 // withScope returns the host with only the failing subjects that are in the scope.

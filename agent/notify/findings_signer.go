@@ -17,7 +17,7 @@ func (f *Findings) addSigners(mount estate.Mount, failing failingByHost, now tim
 	}
 
 	severities := mount.SignerSeverities(now)
-	integrations := mount.IntegrationsBySigner()
+	integrations := mount.IntegrationCountBySigner()
 	for _, signer := range mount.Signers {
 		key := keyOf("signer", signer.Mount, signer.Name)
 		standing := signer.DisplayState(now)

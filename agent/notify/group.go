@@ -38,9 +38,9 @@ func (i Incident) groupKey() string {
 		return i.Key
 	}
 	if i.Symptom.RotationFailure != account.NoFailure {
-		return keyOf("together", i.Mount, estate.PodOf(i.ServerURL), i.fingerprint(), string(i.Symptom.RotationFailure))
+		return keyOf("together", i.Mount, estate.PodHostPort(i.ServerURL), i.fingerprint(), string(i.Symptom.RotationFailure))
 	}
-	return keyOf("together", i.Mount, estate.PodOf(i.ServerURL), i.fingerprint())
+	return keyOf("together", i.Mount, estate.PodHostPort(i.ServerURL), i.fingerprint())
 }
 
 // canShareCause reports whether a fault of the pod can be the cause of i, so that i can join a group that began before it.
@@ -67,7 +67,7 @@ func (p *planner) joinOpenGroup(key string, similar []Incident) (others []Incide
 	for _, i := range similar {
 		symptom := p.symptomOf(i)
 		if cause := p.causeOf(i); group.mayShareCauseWith(symptom) || (cause != nil && group.mayShareCauseWith(cause[0])) {
-			group.LatestOnsetAt = clock.Later(group.LatestOnsetAt, symptom.Began)
+			group.LastMemberOnsetAt = clock.Later(group.LastMemberOnsetAt, symptom.Began)
 			joining = append(joining, i)
 		} else {
 			others = append(others, i)
@@ -86,7 +86,7 @@ func (p *planner) addMembers(key string, group SentIncident, joining []Incident)
 	joiningKeys := keysOf(membersOf(joining))
 	group = group.withMembersUnannounced(key, func(member string) bool {
 		e := p.sentLog.Entries[member]
-		neverLeft := e.isOpen() && e.Group == key && !e.hasUnreportedFailedRepair(p.current[member], p.now)
+		neverLeft := e.isOpen() && e.GroupKey == key && !e.hasUnreportedFailedRepair(p.incidentsByKey[member], p.now)
 		return (group.isOpenCriticalProblem() || e.AlsoAnnouncedAlone) && !neverLeft && containsSorted(joiningKeys, member)
 	})
 
@@ -99,7 +99,7 @@ func (p *planner) addMembers(key string, group SentIncident, joining []Incident)
 // announcedAlone reports whether i has an open alert, and belongs to no group.
 func (p *planner) announcedAlone(i Incident) bool {
 	e := p.sentLog.Entries[i.Key]
-	return e.isOpen() && e.Group == "" && e.State == i.State && e.hasAnnounced(i)
+	return e.isOpen() && e.GroupKey == "" && e.State == i.State && e.hasAnnounced(i)
 }
 
 // announceGroup announces similar incidents in one message. The group is later resolved as a whole.
@@ -112,7 +112,7 @@ func (p *planner) announceGroup(incidents []Incident) {
 	aboutToEnd := before.isOpen() && len(p.remainingMembers(group.Key, before)) == 0
 	noNewMember := len(union(before.Members, members)) == len(before.Members)
 	if aboutToEnd && noNewMember {
-		before.LatestOnsetAt = group.LatestOnsetAt
+		before.LastMemberOnsetAt = group.LastMemberOnsetAt
 		p.addMembers(group.Key, before, incidents)
 		return
 	}
@@ -146,10 +146,10 @@ func (p *planner) recordMembers(groupKey string, incidents []Incident) {
 		if !p.announcedAlone(i) {
 			member = p.entryForAnnouncement(i, p.messageIDPrefix(i))
 		}
-		member.Group = groupKey
+		member.GroupKey = groupKey
 
 		// An open expiry warning is set aside until the member leaves the group. Any other open alert needs an end of its own.
-		if before.Group == "" && before.warnsOfExpiry() {
+		if before.GroupKey == "" && before.warnsOfExpiry() {
 			member.SuspendedExpiryWarning = &before
 		} else {
 			member.SuspendedExpiryWarning = before.SuspendedExpiryWarning
@@ -180,7 +180,7 @@ func (p *planner) mergeIncidents(incidents []Incident) Incident {
 
 	for _, i := range incidents {
 		group.Since = earliest(group.Since, i.Since)
-		group.LatestOnsetAt = clock.Later(group.LatestOnsetAt, p.reasonBeganAt(i))
+		group.LastMemberOnsetAt = clock.Later(group.LastMemberOnsetAt, p.reasonBeganAt(i))
 	}
 	return p.withMembers(group, incidents)
 }
@@ -192,9 +192,9 @@ func (p *planner) withMembers(i Incident, members []Incident) Incident {
 	if i.hasShareableProblem() {
 		count = "several integrations"
 	}
-	i.Title = fmt.Sprintf("%s: %s %s", estate.PodOf(i.ServerURL), count, problemName(i.State, i.Reason))
+	i.Title = fmt.Sprintf("%s: %s %s", estate.PodHostPort(i.ServerURL), count, problemName(i.State, i.Reason))
 	if i.Reason == string(account.ReasonRotationStopped) || i.Reason == string(account.ReasonClientSecretOld) {
-		i.Title = fmt.Sprintf("%s: %s for %s", estate.PodOf(i.ServerURL), problemName(i.State, i.Reason), count)
+		i.Title = fmt.Sprintf("%s: %s for %s", estate.PodHostPort(i.ServerURL), problemName(i.State, i.Reason), count)
 	}
 
 	i.Members = membersOf(members)
@@ -247,7 +247,7 @@ func (p *planner) remainingMembers(key string, group SentIncident) []string {
 			return !p.stillExpiresOn(member, group.ExpiryDate)
 		}
 		e, known := p.sentLog.Entries[member]
-		return !known || e.Group != key || e.Resolved
+		return !known || e.GroupKey != key || e.Resolved
 	})
 }
 
@@ -255,7 +255,7 @@ func (p *planner) remainingMembers(key string, group SentIncident) []string {
 func (p *planner) shrankWithin(period time.Duration, key string, group SentIncident) bool {
 	return slices.ContainsFunc(group.Members, func(member string) bool {
 		e := p.sentLog.Entries[member]
-		return e.Group == key && e.Resolved && elapsed(e.LastSentAt, p.now) < period
+		return e.GroupKey == key && e.Resolved && elapsed(e.LastSentAt, p.now) < period
 	})
 }
 
@@ -264,7 +264,7 @@ func (p *planner) rebuildGroupIncident(key string, e SentIncident, remaining []s
 	var members []Incident
 	for _, member := range remaining {
 		// Without current data, as while the pod is unreachable, the member has its last recorded state.
-		i, current := p.current[member]
+		i, current := p.incidentsByKey[member]
 		if !current {
 			last := p.sentLog.Entries[member]
 			i = Incident{Key: member, Name: last.Name, State: last.State, About: last.About}

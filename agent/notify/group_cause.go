@@ -13,7 +13,7 @@ import (
 // estate finds the causes on the whole mount, so a receiver that hears of only some integrations may get a group with one member.
 
 // findCauses returns the causes of all incidents, including those of other teams.
-func (p *planner) findCauses() estate.Causes {
+func (p *planner) findCauses() estate.CausesByIntegration {
 	var symptoms []estate.Symptom
 	for _, i := range p.findings.possiblePodFaultIncidents {
 		symptoms = append(symptoms, p.symptomOf(i))
@@ -42,13 +42,13 @@ func (p *planner) reasonBeganAt(i Incident) time.Time {
 	case e.Reason != i.Reason && !e.isCriticalUnderRepair(i): // the reason has just changed
 		return p.now
 	}
-	return cmp.Or(e.LatestOnsetAt, e.Since)
+	return cmp.Or(e.LastMemberOnsetAt, e.Since)
 }
 
 // mayShareCauseWith reports whether the problem s can have the same cause as the group or outage e. It compares s with the recorded onset
 // of the latest member of e, so the members may have recovered since.
 func (e SentIncident) mayShareCauseWith(s estate.Symptom) bool {
-	return s.SharesEarlierCause(cmp.Or(e.LatestOnsetAt, e.Since))
+	return s.SharesCauseBegunAt(cmp.Or(e.LastMemberOnsetAt, e.Since))
 }
 
 // announceCauses announces a group for each cause of similar new incidents. It returns the incidents that have none.
@@ -71,7 +71,7 @@ func (p *planner) announceCauses(similar []Incident) (rest []Incident) {
 		groupKey := members[0].groupKey()
 		members = slices.DeleteFunc(members, p.announcedAlone)
 		for _, s := range cause {
-			if i := p.current[keyOf("integration", s.Mount, s.IntegrationName)]; p.announcedAlone(i) && i.groupKey() == groupKey {
+			if i := p.incidentsByKey[keyOf("integration", s.Mount, s.IntegrationName)]; p.announcedAlone(i) && i.groupKey() == groupKey {
 				members = append(members, i)
 			}
 		}
@@ -100,7 +100,7 @@ func (p *planner) needsPodAdviceUpdate(i Incident) bool {
 // causeOfAny returns the cause of the first of a group's members that has one, or nil.
 func (p *planner) causeOfAny(members []string) estate.Cause {
 	for _, member := range members {
-		if cause := p.causeOf(p.current[member]); cause != nil {
+		if cause := p.causeOf(p.incidentsByKey[member]); cause != nil {
 			return cause
 		}
 	}

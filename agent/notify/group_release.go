@@ -18,7 +18,7 @@ const releaseWaitPeriod = 15 * time.Second
 // releaseInProgress reports whether a release of the group may still be running: Oracle has rejected it for some members, and another
 // member has only just recovered.
 func (p *planner) releaseInProgress(key string, group SentIncident, remaining []string) bool {
-	rejected := func(member string) bool { return p.current[member].Symptom.RefusedAfterRelease }
+	rejected := func(member string) bool { return p.incidentsByKey[member].Symptom.RefusedAfterRelease }
 	return slices.ContainsFunc(remaining, rejected) && p.shrankWithin(releaseWaitPeriod, key, group)
 }
 
@@ -52,7 +52,7 @@ func (p *planner) rejectedReleaseCount(key string, group SentIncident, remaining
 // keep their present alert.
 func (p *planner) memberIncidentsToAnnounce(remaining []string) (left []Incident) {
 	for _, member := range remaining {
-		if i, current := p.current[member]; current && !i.InPlannedChange {
+		if i, current := p.incidentsByKey[member]; current && !i.InPlannedChange {
 			left = append(left, i)
 		}
 	}

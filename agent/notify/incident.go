@@ -23,22 +23,22 @@ const (
 
 // Incident is a current problem, such as a locked account. The same incidents are used to plan the messages of every receiver.
 type Incident struct {
-	Key           string // identifies the affected integration, directory, signer, host or mount
-	LastEventSeq  string // sequence number of the integration's last event in the engine, or empty
-	State         string
-	Reason        string
-	Severity      account.Severity
-	Title         string
-	Text          string
-	RepairCommand string    // the repair as a shell command, or empty
-	Since         time.Time // zero if unknown
-	LatestOnsetAt time.Time // for a group, when its latest member got the problem
-	Mount         string
-	Name          string // empty for a group or a mount
-	ServerURL     string // URL of the pod or identity domain
-	About         receiver.IntegrationInfo
-	Expiry        *time.Time
-	Members       []Member // set for a group, an outage or the deadline
+	Key               string // identifies the affected integration, directory, signer, host or mount
+	LastEventSeq      string // sequence number of the integration's last event in the engine, or empty
+	State             string
+	Reason            string
+	Severity          account.Severity
+	Title             string
+	Text              string
+	RepairCommand     string    // the repair as a shell command, or empty
+	Since             time.Time // zero if unknown
+	LastMemberOnsetAt time.Time // for a group, when its latest member got the problem
+	Mount             string
+	Name              string // empty for a group or a mount
+	ServerURL         string // URL of the pod or identity domain
+	About             receiver.IntegrationInfo
+	Expiry            *time.Time
+	Members           []Member // set for a group, an outage or the deadline
 	// Symptom is set for the problem of an integration.
 	Symptom estate.Symptom
 	// Groupable means that the incident may share one message with similar incidents.
@@ -54,8 +54,8 @@ type Incident struct {
 	// SuspectedUnreachable means that a request of this integration, directory or signer has failed, but it is not yet known to be
 	// unreachable. Such an incident is in FailingHost.Failing, and is not reported by itself.
 	SuspectedUnreachable bool
-	// HasPodAdvice means that the text and the action of an outage are the advice for the whole pod, instead of that for one member.
-	HasPodAdvice bool
+	// HasPodWideAdvice means that the text and the action of an outage are the advice for the whole pod, instead of that for one member.
+	HasPodWideAdvice bool
 }
 
 func byKey(a, z Incident) int { return strings.Compare(a.Key, z.Key) }
@@ -68,8 +68,8 @@ type FailingHost struct {
 	Name    string
 	Failing []Incident
 
-	causes                   estate.Causes // the common causes in Failing, before it is narrowed to a receiver's scope
-	latestOutOfScopeIncident *Incident     // the integration outside the receiver's scope that became unreachable last, or nil
+	causes                   estate.CausesByIntegration // the common causes in Failing, before it is narrowed to a receiver's scope
+	latestOutOfScopeIncident *Incident                  // the integration outside the receiver's scope that became unreachable last, or nil
 }
 
 func (i Incident) isGroup() bool { return len(i.Members) > 0 }
@@ -79,7 +79,7 @@ func (i Incident) quotedOracleText() string {
 	if i.isGroup() {
 		return ""
 	}
-	return wording.QuotedOracleText(i.Text)
+	return wording.ExtractOracleQuote(i.Text)
 }
 
 // Fingerprints that get special treatment. They stand for a locked user whose password has expired or was replaced, for an integration that
@@ -159,9 +159,9 @@ type Findings struct {
 	// signer or an unreadable mount hides the state, or the state does not justify an incident yet. An earlier incident with such a key
 	// stays open.
 	IncidentKeysToKeepOpen map[string]bool
-	// ExplainedByDirectory is the set of integrations whose configuration trouble is that their directory's own password is expiring. The
+	// ExplainedByDirectoryExpiry is the set of integrations whose configuration trouble is that their directory's own password is expiring. The
 	// directory's reminders report that, so they get no incident. An earlier incident stays open only if its reason is configuration trouble.
-	ExplainedByDirectory map[string]bool
+	ExplainedByDirectoryExpiry map[string]bool
 	// NeverReadMounts is the set of mounts that the agent has not read yet. Incidents recorded for them before a restart stay open.
 	NeverReadMounts  map[string]bool
 	ConfiguredMounts map[string]bool
@@ -175,8 +175,8 @@ type Findings struct {
 	PauseMessages map[string]string
 	// PasswordDatesByKey holds the dates of each password that Oracle will expire, by key.
 	PasswordDatesByKey map[string]PasswordDates
-	// OnlyTokens is the set of integrations that have no password.
-	OnlyTokens map[string]bool
+	// HasNoPasswordByKey is the set of integrations that have no password.
+	HasNoPasswordByKey map[string]bool
 	// NamespaceByMount holds the Vault namespace in which the agent reads each mount, by mount.
 	NamespaceByMount map[string]string
 	// PasswordEndDateByMount holds the password_end_date of each mount that has one, by mount.
@@ -184,5 +184,5 @@ type Findings struct {
 
 	possiblePodFaultIncidents []Incident    // the incidents that a fault of the pod can cause, including those outside the scope
 	receiverScope             receiverScope // nil unless the findings were narrowed for a receiver
-	lastReceiverScope         receiverScope // the receiver's scope when messages were last planned
+	previousReceiverScope     receiverScope // the receiver's scope when messages were last planned
 }

@@ -23,12 +23,12 @@ func (s receiverScope) Includes(mount, name string) bool {
 
 // A matchResult is the result of one receiver's match.
 type matchResult struct {
-	scope             receiverScope
-	emptyMatchWarning string // says which part of the match selects nothing, or is empty
+	matchedIntegrations receiverScope
+	emptyMatchWarning   string // says which part of the match selects nothing, or is empty
 }
 
-// A matcher applies the matches of one configuration to snapshots. It is safe for concurrent use.
-type matcher struct {
+// A receiverScopeMatcher applies the matches of one configuration to snapshots. It is safe for concurrent use.
+type receiverScopeMatcher struct {
 	receivers []Destination
 	log       hclog.Logger
 
@@ -39,7 +39,7 @@ type matcher struct {
 
 // selectionsByReceiver returns the selection of each receiver that has a match, and logs new faults. Patterns are slow with thousands of
 // integrations, so they are tried again only after a change that can affect the result.
-func (m *matcher) selectionsByReceiver(snapshot estate.Snapshot) map[string]matchResult {
+func (m *receiverScopeMatcher) selectionsByReceiver(snapshot estate.Snapshot) map[string]matchResult {
 	if !slices.ContainsFunc(m.receivers, Destination.hasIntegrationFilter) {
 		return nil
 	}
@@ -54,10 +54,10 @@ func (m *matcher) selectionsByReceiver(snapshot estate.Snapshot) map[string]matc
 	}
 
 	before := m.resultsByReceiver
-	m.resultsByReceiver = selectFor(m.receivers, snapshot)
+	m.resultsByReceiver = matchResultsByReceiver(m.receivers, snapshot)
 	for _, name := range sortedKeys(m.resultsByReceiver) {
 		switch fault := m.resultsByReceiver[name].emptyMatchWarning; {
-		case fault == before[name].emptyMatchWarning, !snapshot.AllMountsRead():
+		case fault == before[name].emptyMatchWarning, !snapshot.AllMountsEverRead():
 		case fault == "":
 			m.log.Info("receiver's match setting selects integrations again", "receiver", name)
 		default:
@@ -69,7 +69,7 @@ func (m *matcher) selectionsByReceiver(snapshot estate.Snapshot) map[string]matc
 
 func (to Destination) hasIntegrationFilter() bool { return !to.Settings.Match.IsZero() }
 
-// equalForMatching reports whether two states of a mount agree in all that selectFor reads.
+// equalForMatching reports whether two states of a mount agree in all that matchResultsByReceiver reads.
 func equalForMatching(a, z estate.Mount) bool {
 	if a.Path != z.Path || (a.Revision == "") != (z.Revision == "") {
 		return false
@@ -81,8 +81,8 @@ func equalForMatching(a, z estate.Mount) bool {
 	})
 }
 
-// selectFor returns the selection of each receiver that has a match, by name.
-func selectFor(receivers []Destination, snapshot estate.Snapshot) map[string]matchResult {
+// matchResultsByReceiver returns the selection of each receiver that has a match, by name.
+func matchResultsByReceiver(receivers []Destination, snapshot estate.Snapshot) map[string]matchResult {
 	all := snapshot.Statuses()
 	names := estate.NameMatcher(all)
 	pods := estate.PodMatcher(all)
@@ -101,9 +101,9 @@ func selectFor(receivers []Destination, snapshot estate.Snapshot) map[string]mat
 			estate.Criterion{FindMatches: owners, Patterns: match.Owners},
 		)
 
-		result := matchResult{scope: receiverScopeOf(selected, receivers)}
-		if snapshot.AllMountsRead() { // otherwise an unread mount may have the missing integrations
-			result.emptyMatchWarning = matchFault(len(selected), misses)
+		result := matchResult{matchedIntegrations: receiverScopeOf(selected, receivers)}
+		if snapshot.AllMountsEverRead() { // otherwise an unread mount may have the missing integrations
+			result.emptyMatchWarning = emptyMatchWarningText(len(selected), misses)
 		}
 		selections[to.Settings.Name] = result
 	}
@@ -124,9 +124,9 @@ func receiverScopeOf(selected []estate.Status, receivers []Destination) receiver
 	return keys
 }
 
-// matchFault returns a message that says which part of a match setting selects no integration, or "" if there is no such part. Like a
+// emptyMatchWarningText returns a message that says which part of a match setting selects no integration, or "" if there is no such part. Like a
 // config.Fault, it quotes no value, because a value could be a misplaced secret.
-func matchFault(selected int, misses []estate.UnmatchedPattern) string {
+func emptyMatchWarningText(selected int, misses []estate.UnmatchedPattern) string {
 	lists := []string{"names", "pods", "owners"} // in the order of the criteria
 	var places []string
 	for _, miss := range misses {

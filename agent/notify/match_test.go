@@ -122,7 +122,7 @@ func TestMatchSelectsAsBulkCommandsDo(t *testing.T) {
 			t.Errorf("%+v has the fault %q, want %q", test.match, shown.EmptyMatchWarning, test.fault)
 		}
 		for _, s := range statuses {
-			if got, want := shown.HearsOf(s), slices.Contains(told, s.Name); got != want {
+			if got, want := shown.IsNotifiedOf(s), slices.Contains(told, s.Name); got != want {
 				t.Errorf("%+v is shown as a receiver of %s: %t, want %t", test.match, s.Name, got, want)
 			}
 		}

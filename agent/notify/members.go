@@ -139,7 +139,7 @@ func (p *planner) newMembersNeedMessage(e SentIncident, named, members []string)
 func (p *planner) announceAgain(i Incident) {
 	e := p.sentLog.Entries[i.Key]
 	e.Thread = e.thread()
-	e = e.withNewID(e.BaseID).afterRepeatSent(i, p.now)
+	e = e.withNewID(e.BaseMessageID).afterRepeatSent(i, p.now)
 	p.sentLog.Entries[i.Key] = e
 	p.messages = append(p.messages, messageOf(i, receiver.Trouble, e.OpeningMessageID, e.Thread, p.now))
 }

@@ -66,22 +66,22 @@ type Notifier struct {
 	mountsDownSince MountDownTimes
 	selections      map[string]matchResult // by receiver, from the previous call of QueueNewMessages
 
-	mu               sync.Mutex // never held during planning or I/O
-	receiverSet      *receiverSet
-	state            State
-	writeTracker     writeTracker
-	counts           map[string]map[DeliveryResult]int64
-	messagesToResend map[string][]receiver.Message // messages that must be resent regularly, by receiver
-	queueOverflowed  map[string]bool               // receivers whose queue has overflowed
-	failures         map[string]receiverFailure    // failed deliveries and probes, by receiver
-	probePassed      map[string]bool               // receivers that have passed a probe since the start
-	resendFailures   map[string]resendFailures     // failures to resend open messages, by receiver
+	mu                       sync.Mutex // never held during planning or I/O
+	receiverSet              *receiverSet
+	state                    State
+	writeTracker             writeTracker
+	deliveryCountsByReceiver map[string]map[DeliveryResult]int64
+	messagesToResend         map[string][]receiver.Message // messages that must be resent regularly, by receiver
+	queueOverflowed          map[string]bool               // receivers whose queue has overflowed
+	failures                 map[string]receiverFailure    // failed deliveries and probes, by receiver
+	probePassed              map[string]bool               // receivers that have passed a probe since the start
+	resendFailures           map[string]resendFailures     // failures to resend open messages, by receiver
 }
 
 // receiverSet is the list of receivers from one configuration.
 type receiverSet struct {
 	receivers []Destination
-	matcher   *matcher
+	matcher   *receiverScopeMatcher
 	wake      map[string]chan struct{} // signals new messages, by receiver
 	replaced  chan struct{}            // closed when a reload replaces the list
 }
@@ -93,7 +93,7 @@ func newReceiverSet(receivers []Destination, before map[string]chan struct{}, lo
 		wake:      map[string]chan struct{}{},
 		replaced:  make(chan struct{}),
 	}
-	set.matcher = &matcher{receivers: set.receivers, log: log}
+	set.matcher = &receiverScopeMatcher{receivers: set.receivers, log: log}
 
 	for _, to := range receivers {
 		name := to.Settings.Name
@@ -118,20 +118,20 @@ func New(options Options, receivers []Destination) (*Notifier, error) {
 	if warning != "" {
 		options.Log.Error("failed to load notification state; receivers may get duplicates", "error", warning)
 	}
-	options.Disk = &preservingDisk{Disk: options.Disk, mustRename: mustRename}
+	options.Disk = &setAsideOnWriteDisk{Disk: options.Disk, mustRename: mustRename}
 
 	n := &Notifier{
-		options:          options,
-		mountsDownSince:  MountDownTimes{},
-		receiverSet:      newReceiverSet(receivers, nil, options.Log),
-		state:            state,
-		writeTracker:     newWriteTracker(),
-		counts:           map[string]map[DeliveryResult]int64{},
-		messagesToResend: map[string][]receiver.Message{},
-		queueOverflowed:  map[string]bool{},
-		failures:         map[string]receiverFailure{},
-		probePassed:      map[string]bool{},
-		resendFailures:   map[string]resendFailures{},
+		options:                  options,
+		mountsDownSince:          MountDownTimes{},
+		receiverSet:              newReceiverSet(receivers, nil, options.Log),
+		state:                    state,
+		writeTracker:             newWriteTracker(),
+		deliveryCountsByReceiver: map[string]map[DeliveryResult]int64{},
+		messagesToResend:         map[string][]receiver.Message{},
+		queueOverflowed:          map[string]bool{},
+		failures:                 map[string]receiverFailure{},
+		probePassed:              map[string]bool{},
+		resendFailures:           map[string]resendFailures{},
 	}
 
 	// Write at once, so that an unwritable folder is reported before the first incident.
@@ -161,7 +161,7 @@ func (n *Notifier) Counts() []DeliveryCount {
 	defer n.mu.Unlock()
 
 	// A receiver that a reload has removed keeps its counts.
-	names := slices.Collect(maps.Keys(n.counts))
+	names := slices.Collect(maps.Keys(n.deliveryCountsByReceiver))
 	for _, to := range n.receiverSet.receivers {
 		names = append(names, to.Settings.Name)
 	}
@@ -170,7 +170,7 @@ func (n *Notifier) Counts() []DeliveryCount {
 	var all []DeliveryCount
 	for _, name := range slices.Compact(names) {
 		for _, result := range AllDeliveryResults() {
-			all = append(all, DeliveryCount{Receiver: name, Result: result, Count: n.counts[name][result]})
+			all = append(all, DeliveryCount{Receiver: name, Result: result, Count: n.deliveryCountsByReceiver[name][result]})
 		}
 	}
 	return all
@@ -210,7 +210,7 @@ func (n *Notifier) QueueNewMessages(now time.Time) {
 	var updates []receiverUpdate
 	for _, to := range set.receivers {
 		name := to.Settings.Name
-		own := findings.narrowedToScope(selections[name].scope, n.selections[name].scope)
+		own := findings.narrowedToScope(selections[name].matchedIntegrations, n.selections[name].matchedIntegrations)
 		updates = append(updates, n.updateFor(to, state, own, clock.Wall(now)))
 	}
 
@@ -301,10 +301,10 @@ func (n *Notifier) addNamespacesAndLinks(messages []receiver.Message, findings F
 }
 
 func (n *Notifier) count(name string, result DeliveryResult, by int) {
-	if n.counts[name] == nil {
-		n.counts[name] = map[DeliveryResult]int64{}
+	if n.deliveryCountsByReceiver[name] == nil {
+		n.deliveryCountsByReceiver[name] = map[DeliveryResult]int64{}
 	}
-	n.counts[name][result] += int64(by)
+	n.deliveryCountsByReceiver[name][result] += int64(by)
 }
 
 // signal wakes the goroutine that waits on a buffered channel, and never blocks.

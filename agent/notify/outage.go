@@ -108,7 +108,7 @@ func (p *planner) outage(key string, host FailingHost, members []Incident) Incid
 			outage.Reason = ""
 		}
 		outage.Since = earliest(outage.Since, i.Since)
-		outage.LatestOnsetAt = clock.Later(outage.LatestOnsetAt, p.reasonBeganAt(i))
+		outage.LastMemberOnsetAt = clock.Later(outage.LastMemberOnsetAt, p.reasonBeganAt(i))
 	}
 
 	e := p.sentLog.Entries[key]
@@ -130,7 +130,7 @@ func (h FailingHost) withPodAdvice(outage Incident, members []Incident) Incident
 			outage.Text = advice.Message
 			outage.RepairCommand = advice.RepairCommand
 			outage.Members[n].RepairCommand = advice.RepairCommand
-			outage.HasPodAdvice = true
+			outage.HasPodWideAdvice = true
 		}
 	}
 	return outage
@@ -139,7 +139,7 @@ func (h FailingHost) withPodAdvice(outage Incident, members []Incident) Incident
 // hasOtherTeamOutageAt reports whether an integration outside the receiver's scope is unreachable on the host, and a failure at the given time
 // can have the same cause.
 func (h FailingHost) hasOtherTeamOutageAt(at time.Time) bool {
-	return h.latestOutOfScopeIncident != nil && estate.Symptom{Began: at}.SharesEarlierCause(h.latestOutOfScopeIncident.Since)
+	return h.latestOutOfScopeIncident != nil && estate.Symptom{Began: at}.SharesCauseBegunAt(h.latestOutOfScopeIncident.Since)
 }
 
 // withOtherTeamEvidence returns the outage completed from another team's integration that is unreachable for the same cause, if there is
@@ -157,7 +157,7 @@ func (h FailingHost) withOtherTeamEvidence(outage Incident, members []Incident, 
 	if !e.isOpen() || e.mayShareCauseWith(h.latestOutOfScopeIncident.Symptom) {
 		outage.Title = titleOf(h.Name, outage.State)
 		outage.About = receiver.IntegrationInfo{Owner: outage.About.Owner}
-		outage.LatestOnsetAt = clock.Later(outage.LatestOnsetAt, h.latestOutOfScopeIncident.Since)
+		outage.LastMemberOnsetAt = clock.Later(outage.LastMemberOnsetAt, h.latestOutOfScopeIncident.Since)
 	}
 
 	first := slices.IndexFunc(members, func(i Incident) bool { return isIntegration(i.Key) })
@@ -197,7 +197,7 @@ func (e SentIncident) withCurrentAnnouncedMembers(i Incident) SentIncident {
 		e.AnnouncedMembers = named
 	}
 
-	e.LatestOnsetAt = clock.Later(e.LatestOnsetAt, i.LatestOnsetAt)
+	e.LastMemberOnsetAt = clock.Later(e.LastMemberOnsetAt, i.LastMemberOnsetAt)
 	return e
 }
 

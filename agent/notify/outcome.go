@@ -25,7 +25,7 @@ func (p *planner) closeReasonFor(subject string, e SentIncident) receiver.CloseR
 	switch {
 	case !exists:
 		return receiver.Deleted
-	case p.findings.excludes(subject):
+	case p.findings.existsOutsideReceiverScope(subject):
 		return receiver.Closed
 	case p.warningMayBeMasked(subject, e):
 		return receiver.Changed
@@ -60,16 +60,16 @@ func (p *planner) onlyExpiryRemains(subject string, e SentIncident) bool {
 // noLongerWatched reports whether one subject of e no longer has its problem because it is paused, deleted or outside the scope.
 func (p *planner) noLongerWatched(subject string, e SentIncident) bool {
 	outcome := p.closeReasonFor(subject, e)
-	return outcome == receiver.Paused || outcome == receiver.Deleted || p.findings.excludes(subject)
+	return outcome == receiver.Paused || outcome == receiver.Deleted || p.findings.existsOutsideReceiverScope(subject)
 }
 
 // leftScope reports whether the receiver's match no longer selects any subject of e.
 func (p *planner) leftScope(key string, e SentIncident) bool {
-	subjects := e.subjects(key)
+	subjects := e.affectedEntryKeys(key)
 	if len(subjects) == 0 { // the incident is about a mount or a receiver
-		return p.findings.excludes(key)
+		return p.findings.existsOutsideReceiverScope(key)
 	}
-	return !slices.ContainsFunc(subjects, func(subject string) bool { return !p.findings.excludes(subject) })
+	return !slices.ContainsFunc(subjects, func(subject string) bool { return !p.findings.existsOutsideReceiverScope(subject) })
 }
 
 // incidentCloseReason returns the outcome and the text of the message that ends an incident. The outcome is "" if the problem is known to be over.
@@ -99,7 +99,7 @@ func (p *planner) incidentCloseReason(key string, e SentIncident) (receiver.Clos
 	case key == keyOf("storage", e.Mount):
 		return "", "The engine no longer reports that results cannot be stored."
 	}
-	return p.subjectsCloseReason(e.subjects(key), e)
+	return p.subjectsCloseReason(e.affectedEntryKeys(key), e)
 }
 
 // expiryReached reports whether e is a reminder that ends because its date has come, and not because the password was replaced.
@@ -107,14 +107,14 @@ func (p *planner) expiryReached(key string, e SentIncident) bool {
 	if !e.isExpiryReminder() || e.ExpiryDate > isoDate(p.now) {
 		return false
 	}
-	return !p.firstToExpire(e.subjects(key)).Expiry.After(p.now)
+	return !p.firstToExpire(e.affectedEntryKeys(key)).Expiry.After(p.now)
 }
 
 // subjectsCloseReason returns the outcome and the text of the message that ends a problem of integrations, directories or signers. Only their
 // states can show that the problem is over, in which case the outcome is "".
 func (p *planner) subjectsCloseReason(subjects []string, e SentIncident) (receiver.CloseReason, string) {
 	isOver := func(subject string) bool { return p.closeReasonFor(subject, e) == "" }
-	mayWork := func(subject string) bool { return !p.current[subject].Symptom.RefusedAfterRelease }
+	mayWork := func(subject string) bool { return !p.incidentsByKey[subject].Symptom.RefusedAfterRelease }
 	unproven := slices.DeleteFunc(slices.Clone(subjects), isOver)
 	problem := problemName(e.State, e.Reason)
 	notKnown := fmt.Sprintf("It is not known whether the problem (%s) is over.", problem)
@@ -144,7 +144,7 @@ func (p *planner) recoveryText(subjects []string, e SentIncident) string {
 
 	aboutExpiry := e.isExpiryReminder() || e.State == string(account.StateExpiring)
 	over := "The problem (" + problemName(e.State, e.Reason) + ") is over"
-	hasPassword := func(key string) bool { return !p.findings.OnlyTokens[key] }
+	hasPassword := func(key string) bool { return !p.findings.HasNoPasswordByKey[key] }
 	switch {
 	case aboutExpiry && !slices.ContainsFunc(subjects, hasPassword):
 		over = "The password was removed from Vault"
@@ -173,7 +173,7 @@ func (p *planner) recoveryText(subjects []string, e SentIncident) string {
 func expirySentence(first PasswordDates, subjects int, e SentIncident) string {
 	// If the state was "ok", e.Since is not the start of the problem, so it cannot show whether the password was set after that start.
 	isNew := first.SetAt.After(e.Since) && e.State != string(account.StateOK)
-	date := timestampText(first.Expiry) + account.OrEarlier(first.DatesAssumed)
+	date := timestampText(first.Expiry) + account.OrEarlierSuffix(first.DatesAssumed)
 
 	switch {
 	case subjects > 1:
@@ -240,7 +240,7 @@ func (p *planner) stateCountsText(subjects []string) string {
 		state, exists := p.findings.StatesByKey[subject]
 		if !exists {
 			state = string(receiver.Deleted)
-		} else if p.findings.excludes(subject) {
+		} else if p.findings.existsOutsideReceiverScope(subject) {
 			state = "no longer selected by this receiver's match"
 		}
 		counts[state]++

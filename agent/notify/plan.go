@@ -20,14 +20,14 @@ const secretReminderInterval = 30 * account.Day
 
 // planner holds the state of one call of NextMessages.
 type planner struct {
-	findings Findings
-	settings config.Receiver
-	now      time.Time
-	quiet    bool // now is within the receiver's quiet hours
+	findings     Findings
+	settings     config.Receiver
+	now          time.Time
+	inQuietHours bool // now is within the receiver's quiet hours
 
 	sentLog        SentLog
-	causes         estate.Causes
-	current        map[string]Incident // incidents that reach the receiver's minimum severity, by key
+	causes         estate.CausesByIntegration
+	incidentsByKey map[string]Incident // incidents that reach the receiver's minimum severity, by key
 	alertsKeptOpen map[string]bool     // keys whose open alert stays as it is, whatever their status says
 	unannounced    []Incident          // new or changed incidents, which announceNew sends alone or in groups
 	messages       []receiver.Message
@@ -39,9 +39,9 @@ func NextMessages(sentLog SentLog, findings Findings, settings config.Receiver, 
 		findings:       findings,
 		settings:       settings,
 		now:            now,
-		quiet:          InQuietHours(settings.QuietHours, now),
+		inQuietHours:   InQuietHours(settings.QuietHours, now),
 		sentLog:        sentLog.clone(),
-		current:        map[string]Incident{},
+		incidentsByKey: map[string]Incident{},
 		alertsKeptOpen: map[string]bool{},
 	}
 	p.sentLog.MountsEverPopulated = p.mountsEverPopulated()
@@ -50,15 +50,15 @@ func NextMessages(sentLog SentLog, findings Findings, settings config.Receiver, 
 	// Select the incidents for this receiver. Its own failure is reported only to the others.
 	for _, incident := range p.incidents() {
 		if p.wants(incident.Severity) && incident.Key != receiverIncidentKey(settings.Name) && !p.coveredByExpiryReminders(incident) {
-			p.current[incident.Key] = incident
+			p.incidentsByKey[incident.Key] = incident
 		}
 	}
 	p.keepForeignFailureAlerts()
 	p.keepCriticalRemindersOpen()
 
 	// New incidents are collected first, because similar ones share a message.
-	for _, key := range sortedKeys(p.current) {
-		p.planIncident(p.current[key])
+	for _, key := range sortedKeys(p.incidentsByKey) {
+		p.planIncident(p.incidentsByKey[key])
 	}
 	p.announceNew()
 
@@ -84,7 +84,7 @@ func (p *planner) incidents() []Incident {
 // keepAlertOpen keeps the open alert with this key as it is.
 func (p *planner) keepAlertOpen(key string) {
 	p.alertsKeptOpen[key] = true
-	delete(p.current, key)
+	delete(p.incidentsByKey, key)
 }
 
 // keepForeignFailureAlerts keeps each warning about another program's failed logins open until a day has passed without such a login. The
@@ -95,7 +95,7 @@ func (p *planner) keepForeignFailureAlerts() {
 	for key, e := range p.sentLog.Entries {
 		// No special treatment is needed while the status shows the failed logins or a critical problem, or if the integration is paused,
 		// deleted or outside the scope.
-		i, current := p.current[key]
+		i, current := p.incidentsByKey[key]
 		isWarning := e.isOpen() && e.Severity == account.SeverityWarning && e.Name != "" && !e.isExpiryReminder()
 		if !isWarning || p.findings.NeverReadMounts[e.Mount] || i.Reason == reason || i.Severity == account.SeverityCritical || p.noLongerWatched(key, e) {
 			continue
@@ -103,7 +103,7 @@ func (p *planner) keepForeignFailureAlerts() {
 
 		// If another warning has replaced the one about failed logins, its alert also stays open until a day has passed without them.
 		if e.Reason != reason {
-			if !current && e.Group == "" && e.sentWithin(account.Day, foreignFailuresFingerprint, p.now) {
+			if !current && e.GroupKey == "" && e.sentWithin(account.Day, foreignFailuresFingerprint, p.now) {
 				p.keepAlertOpen(key)
 			}
 			continue
@@ -127,7 +127,7 @@ func (p *planner) keepForeignFailureAlerts() {
 // keepCriticalRemindersOpen keeps the critical reminder of an expiry open while somebody changes that password.
 func (p *planner) keepCriticalRemindersOpen() {
 	alerted := p.criticalAlerts()
-	for key, i := range p.current {
+	for key, i := range p.incidentsByKey {
 		if i.InPlannedChange && alerted[key] && !p.sentLog.Entries[key].isOpenCriticalProblem() {
 			p.keepAlertOpen(key)
 		}
@@ -141,7 +141,7 @@ func (p *planner) wants(severity account.Severity) bool {
 
 // waitsForQuietHoursEnd reports whether messages of this severity have to wait for the end of the receiver's quiet hours.
 func (p *planner) waitsForQuietHoursEnd(severity account.Severity) bool {
-	return p.quiet && severity != account.SeverityCritical
+	return p.inQuietHours && severity != account.SeverityCritical
 }
 
 // planIncident decides whether a current incident needs an announcement, a follow-up or no message.
@@ -152,12 +152,12 @@ func (p *planner) planIncident(i Incident) {
 		e = *e.SuspendedExpiryWarning
 	}
 	if known {
-		e = e.withUpdatesFrom(i)
+		e = e.withSilentUpdatesFrom(i)
 		p.sentLog.Entries[i.Key] = e
 	}
 
 	switch {
-	case e.replacesWarning(i) && p.stillExpiresOn(i.Key, e.ExpiryDate):
+	case e.isReminderInPlaceOf(i) && p.stillExpiresOn(i.Key, e.ExpiryDate):
 		// The open critical expiry reminder covers this warning. If the warning remains after the password is replaced, it is announced again.
 	case p.waitsForQuietHoursEnd(i.Severity):
 		// The message waits. The first call after the quiet hours decides whether it is still needed.
@@ -181,7 +181,7 @@ func (p *planner) awaitsPodRecovery(i Incident) bool {
 	if i.Symptom.RotationFailure == account.NoFailure || elapsed(i.Since, p.now) >= estate.CauseWindow {
 		return false
 	}
-	return slices.ContainsFunc(p.findings.FailingHosts, func(h FailingHost) bool { return h.Mount == i.Mount && h.Name == estate.PodOf(i.ServerURL) })
+	return slices.ContainsFunc(p.findings.FailingHosts, func(h FailingHost) bool { return h.Mount == i.Mount && h.Name == estate.PodHostPort(i.ServerURL) })
 }
 
 // followUp adds the message that is due for an announced incident, if any. That is a report of a failed repair, the advice for the whole
@@ -190,14 +190,14 @@ func (p *planner) followUp(i Incident, e SentIncident) {
 	switch {
 	case e.hasUnreportedFailedRepair(i, p.now):
 		p.announceFailedRepair(i, e)
-	case i.HasPodAdvice && e.SentAtByFingerprint[recentPodAdviceKey].IsZero():
+	case i.HasPodWideAdvice && e.SentAtByFingerprint[recentPodAdviceKey].IsZero():
 		// An outage is announced again when it gets the advice for the whole pod, because the earlier advice may have been to change a
 		// password.
 		p.sentLog.Entries[i.Key] = e.afterMessageSent(recentPodAdviceKey, p.now)
 		p.announceAgain(i)
 	case i.State != StatePasswordsEnding && p.newMembersNeedMessage(e, e.OutageMembers, keysOf(i.Members)):
 		p.announceAgain(i)
-	case e.Group != "":
+	case e.GroupKey != "":
 		// A member gets no reminders of its own, because resolveOrUpdateGroups sends them for the whole group.
 	case i.usesExpiryReminderDays():
 		// Expiry reminders are sent on fixed days, by remindOfExpiries.
@@ -220,7 +220,7 @@ func (p *planner) reminderDue(e SentIncident) bool {
 	if e.State == StatePasswordsEnding {
 		interval = max(interval, deadlineReminderInterval)
 	}
-	return p.settings.RepeatInterval > 0 && !p.quiet && elapsed(e.LastSentAt, p.now) >= interval
+	return p.settings.RepeatInterval > 0 && !p.inQuietHours && elapsed(e.LastSentAt, p.now) >= interval
 }
 
 // prune deletes obsolete sent log records: incidents resolved at least a day ago, and reminders for past dates or for integrations
@@ -234,6 +234,6 @@ func (p *planner) prune() {
 	maps.DeleteFunc(p.sentLog.Expiries, func(key string, r SentExpiryReminder) bool {
 		_, exists := p.findings.StatesByKey[key]
 		deleted := !exists && !p.findings.NeverReadMounts[r.Mount]
-		return r.ExpiryDate < today || deleted || p.findings.excludes(key)
+		return r.ExpiryDate < today || deleted || p.findings.existsOutsideReceiverScope(key)
 	})
 }

@@ -58,9 +58,9 @@ func (n *Notifier) runProbe(ctx context.Context, name string, p *receiverProbeSc
 	if err != nil {
 		n.count(name, Failed, 1)
 		if refused, ok := errors.AsType[*receiver.RefusedError](err); ok && refused.RecipientsDeferred {
-			n.failures[name] = before.afterDeferredProbe(err, now)
+			n.failures[name] = before.afterProbeDeferredByServer(err, now)
 		} else {
-			n.failures[name] = before.after(err, now)
+			n.failures[name] = before.afterFailedDelivery(err, now)
 		}
 		if shouldLog {
 			log.Warn("receiver test failed; will retry", "error", err)

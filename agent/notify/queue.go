@@ -30,8 +30,8 @@ const (
 //
 // Each message has its own backoff, because a receiver may reject one message and accept all others.
 type retryState struct {
-	nextSend      time.Time                 // no message, whether new or retried, is sent before this time
-	nextRetry     time.Time                 // no retry is sent before this time; limits requests to a receiver that is down
+	noSendBefore  time.Time                 // no message, whether new or retried, is sent before this time
+	noRetryBefore time.Time                 // no retry is sent before this time; limits requests to a receiver that is down
 	failureLogged bool                      // a failure has been logged since the last success
 	retries       map[string]messageBackoff // failed messages, by ID
 }
@@ -62,9 +62,9 @@ func (q retryState) next(pending []receiver.Message, now time.Time) (m receiver.
 	var best messageBackoff // the state of m, the retry that goes first among those that are due
 	for queued := range firstOfEachKey(pending) {
 		r, failed := q.retries[queued.ID]
-		due := q.nextSend
+		due := q.noSendBefore
 		if failed {
-			due = latest(q.nextSend, q.nextRetry, r.nextAttemptAt)
+			due = latest(q.noSendBefore, q.noRetryBefore, r.nextAttemptAt)
 		}
 
 		delayCancelled := r.nextAttemptAt.IsZero() // another message has been delivered since it failed
@@ -133,14 +133,14 @@ func (q retryState) afterAttempt(id string, err error, now time.Time, random flo
 	next.retries[id] = r
 
 	// Every failure pauses the receiver's other messages briefly, and delays their retries.
-	next.nextSend = now.Add(max(backoff(1, random), min(retryAfter, maxRetryDelay)))
-	next.nextRetry = now.Add(backoff(next.leastFailures(), random))
+	next.noSendBefore = now.Add(max(backoff(1, random), min(retryAfter, maxRetryDelay)))
+	next.noRetryBefore = now.Add(backoff(next.minFailuresPerMessage(), random))
 	return next, shouldLog
 }
 
-// leastFailures returns the lowest failure count among the failed messages. If even the lowest count is high, all of
+// minFailuresPerMessage returns the lowest failure count among the failed messages. If even the lowest count is high, all of
 // these messages keep failing, so the receiver is probably down.
-func (q retryState) leastFailures() int {
+func (q retryState) minFailuresPerMessage() int {
 	least := failuresAtMaxDelay
 	for _, r := range q.retries {
 		least = min(least, r.failures)

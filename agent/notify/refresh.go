@@ -20,11 +20,11 @@ const maxRefreshFailuresInRow = 10
 // incidentResendState tracks the periodic resending of open incidents to one receiver. Each round resends all open incidents in batches. If one
 // batch fails, the other batches are still sent, because the receiver would otherwise treat their incidents as resolved.
 type incidentResendState struct {
-	to                   receiver.Refresher // nil if the receiver needs no refresh
+	refresher            receiver.Refresher // nil if the receiver needs no refresh
 	receiverName         string
 	nextRoundAt          time.Time // start of the next round
 	incidentKeysToResend []string  // keys of the incidents still to be resent in this round
-	keysToSendSingly     int       // number of keys to send one by one, because their batch was refused
+	unbatchedKeyCount    int       // number of keys to send one by one, because their batch was refused
 	failedMessageCount   int       // number of messages that failed in this round
 	err                  error     // the last error
 	consecutiveFailures  int       // consecutive failed requests
@@ -36,17 +36,17 @@ func newIncidentResendState(to Destination, now time.Time) incidentResendState {
 	if !wants {
 		return incidentResendState{}
 	}
-	return incidentResendState{to: refresher, receiverName: to.Settings.Name, nextRoundAt: now.Add(refresher.RefreshInterval())}
+	return incidentResendState{refresher: refresher, receiverName: to.Settings.Name, nextRoundAt: now.Add(refresher.RefreshInterval())}
 }
 
 // isRoundDue reports whether a round of resending open incidents is in progress or should start now.
 func (r *incidentResendState) isRoundDue(now time.Time) bool {
-	return r.to != nil && (len(r.incidentKeysToResend) > 0 || !r.nextRoundAt.After(now))
+	return r.refresher != nil && (len(r.incidentKeysToResend) > 0 || !r.nextRoundAt.After(now))
 }
 
 // capWaitAtNextRound returns wait or the time until the next round of resending, whichever is shorter. A wait of zero counts as infinite.
 func (r *incidentResendState) capWaitAtNextRound(wait time.Duration, now time.Time) time.Duration {
-	if r.to == nil {
+	if r.refresher == nil {
 		return wait
 	}
 	if until := r.nextRoundAt.Sub(now); wait == 0 || until < wait {
@@ -57,8 +57,8 @@ func (r *incidentResendState) capWaitAtNextRound(wait time.Duration, now time.Ti
 
 // startRound begins a round in which each of the open messages is resent.
 func (r *incidentResendState) startRound(open []receiver.Message, now time.Time) {
-	r.nextRoundAt = now.Add(r.to.RefreshInterval())
-	r.keysToSendSingly = 0
+	r.nextRoundAt = now.Add(r.refresher.RefreshInterval())
+	r.unbatchedKeyCount = 0
 	r.failedMessageCount = 0
 	r.consecutiveFailures = 0
 
@@ -71,9 +71,9 @@ func (r *incidentResendState) startRound(open []receiver.Message, now time.Time)
 // takeNextBatch removes and returns the keys of the next batch.
 func (r *incidentResendState) takeNextBatch() []string {
 	size := min(len(r.incidentKeysToResend), refreshBatchSize)
-	if r.keysToSendSingly > 0 {
+	if r.unbatchedKeyCount > 0 {
 		size = 1
-		r.keysToSendSingly--
+		r.unbatchedKeyCount--
 	}
 	keys := r.incidentKeysToResend[:size]
 	r.incidentKeysToResend = r.incidentKeysToResend[size:]
@@ -98,7 +98,7 @@ func (n *Notifier) resendOpenAlerts(ctx context.Context, r *incidentResendState,
 	batch := messagesToRefresh(keys, open, pending)
 	var err error
 	if len(batch) > 0 {
-		err = n.sendRefresh(ctx, r.to, batch)
+		err = n.sendRefresh(ctx, r.refresher, batch)
 	}
 	if ctx.Err() != nil {
 		return
@@ -114,16 +114,16 @@ func (n *Notifier) resendOpenAlerts(ctx context.Context, r *incidentResendState,
 	refusal, refused := errors.AsType[*receiver.RefusedError](err)
 	if refused && len(keys) > 1 && len(batch) > 1 {
 		r.incidentKeysToResend = slices.Concat(keys, r.incidentKeysToResend)
-		r.keysToSendSingly = len(keys)
+		r.unbatchedKeyCount = len(keys)
 		return
 	}
 
 	// If the keys that are sent one by one keep failing too, the receiver seems to be down, so the rest of them wait for the next round.
 	failed := len(batch)
 	if refused && !refusal.Permanent && r.consecutiveFailures > maxRefreshFailuresInRow {
-		failed += r.keysToSendSingly
-		r.incidentKeysToResend = r.incidentKeysToResend[r.keysToSendSingly:]
-		r.keysToSendSingly = 0
+		failed += r.unbatchedKeyCount
+		r.incidentKeysToResend = r.incidentKeysToResend[r.unbatchedKeyCount:]
+		r.unbatchedKeyCount = 0
 	}
 	n.recordRefresh(r, failed, err)
 }

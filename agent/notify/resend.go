@@ -11,10 +11,10 @@ import (
 // RebuildAlertMessages returns the messages for open and recently resolved incidents, with their original IDs. They are resent regularly to a
 // receiver.Refresher such as Alertmanager, which would otherwise treat the open incidents as resolved.
 func RebuildAlertMessages(sentLog SentLog, findings Findings, now time.Time) []receiver.Message {
-	p := &planner{findings: findings, now: now, sentLog: sentLog, current: map[string]Incident{}}
+	p := &planner{findings: findings, now: now, sentLog: sentLog, incidentsByKey: map[string]Incident{}}
 	p.causes = p.findCauses()
 	for _, i := range p.incidents() {
-		p.current[i.Key] = i
+		p.incidentsByKey[i.Key] = i
 	}
 
 	var messages []receiver.Message
@@ -46,7 +46,7 @@ func (p *planner) rebuildEndedAlert(key string, e SentIncident, ending EndedAler
 
 // rebuildAlert returns the message that keeps the alert of e open, and reports whether e has an alert that must be resent.
 func (p *planner) rebuildAlert(key string, e SentIncident) (receiver.Message, bool) {
-	leftToGroup := e.Group != "" && !e.announcedAloneBefore(p.sentLog.Entries[e.Group])
+	leftToGroup := e.GroupKey != "" && !e.announcedAloneBefore(p.sentLog.Entries[e.GroupKey])
 	if e.Resolved || leftToGroup {
 		return receiver.Message{}, false
 	}
@@ -70,7 +70,7 @@ func (p *planner) rebuildOpenIncident(key string, e SentIncident) Incident {
 	if remaining := p.remainingMembers(key, e); len(remaining) > 0 {
 		return p.rebuildGroupIncident(key, e, remaining)
 	}
-	if i, current := p.current[key]; current {
+	if i, current := p.incidentsByKey[key]; current {
 		return i
 	}
 
@@ -90,7 +90,7 @@ func (p *planner) rebuildOpenIncident(key string, e SentIncident) Incident {
 // rebuildReminder returns the reminder that e records, for the passwords that still expire on its day. It reports false if there are none.
 func (p *planner) rebuildReminder(key string, e SentIncident) (receiver.Message, bool) {
 	var remaining []ExpiringPassword
-	for _, subject := range e.subjects(key) {
+	for _, subject := range e.affectedEntryKeys(key) {
 		if due, _ := p.findings.expiringPassword(subject); due.expiryDate() == e.ExpiryDate {
 			remaining = append(remaining, due)
 		}

@@ -43,16 +43,16 @@ func (p *planner) resolveEnded() {
 
 // problemMayPersist reports whether the problem of the open entry e still exists, or the findings cannot show that it is over.
 func (p *planner) problemMayPersist(key string, e SentIncident) bool {
-	if p.findings.excludes(key) {
+	if p.findings.existsOutsideReceiverScope(key) {
 		return false
 	}
 
-	_, current := p.current[key]
+	_, current := p.incidentsByKey[key]
 	if current || p.alertsKeptOpen[key] || p.stillExpires(key, e) {
 		return true
 	}
 
-	leftToDirectory := p.findings.ExplainedByDirectory[key] && e.Reason == string(account.ReasonConfigurationTrouble)
+	leftToDirectory := p.findings.ExplainedByDirectoryExpiry[key] && e.Reason == string(account.ReasonConfigurationTrouble)
 	return p.findings.IncidentKeysToKeepOpen[key] || leftToDirectory || p.findings.NeverReadMounts[e.Mount] || p.statusPredatesIncident(key, e)
 }
 
@@ -76,9 +76,9 @@ func (p *planner) statusPredatesIncident(key string, e SentIncident) bool {
 	}
 
 	began := e.Since.Truncate(time.Second)
-	return slices.ContainsFunc(e.subjects(key), func(subject string) bool {
+	return slices.ContainsFunc(e.affectedEntryKeys(key), func(subject string) bool {
 		verified, known := p.findings.VerifiedAt[subject]
-		return known && verified.Before(began) && !p.findings.excludes(subject)
+		return known && verified.Before(began) && !p.findings.existsOutsideReceiverScope(subject)
 	})
 }
 
@@ -120,13 +120,13 @@ func (p *planner) awaitsCheck(key string, e SentIncident) bool {
 	if e.isOpenCriticalProblem() {
 		limit = criticalCheckResultTimeout
 	}
-	return elapsed(e.ProblemGoneSince, p.now) < limit && slices.ContainsFunc(e.subjects(key), unchecked)
+	return elapsed(e.ProblemGoneSince, p.now) < limit && slices.ContainsFunc(e.affectedEntryKeys(key), unchecked)
 }
 
 // resetCooldownIfUnwatched returns e without its cooldown if it ended because a subject is no longer watched. Such a problem did not come
 // and go, so it is announced as soon as it is found again.
 func (p *planner) resetCooldownIfUnwatched(key string, e SentIncident) SentIncident {
-	for _, subject := range e.subjects(key) {
+	for _, subject := range e.affectedEntryKeys(key) {
 		if p.noLongerWatched(subject, e) {
 			return e.withoutCooldown()
 		}

@@ -56,20 +56,20 @@ func (f *Findings) addRoleChange(status estate.Status, now time.Time) {
 // announceRoleChanges announces each role change once. The same change of many users on a pod becomes one message.
 func (p *planner) announceRoleChanges() {
 	messages := slices.Clone(p.sentLog.DelayedRoleMessages)
-	sameChange := func(i Incident) string { return keyOf("roles", i.Mount, estate.PodOf(i.ServerURL), i.Text) }
+	sameChange := func(i Incident) string { return keyOf("roles", i.Mount, estate.PodHostPort(i.ServerURL), i.Text) }
 	for _, batch := range splitIntoMessageBatches(p.recordNewRoleChanges(), sameChange) {
 		i := batch[0]
 		if len(batch) > 1 {
 			i = p.mergeIncidents(batch)
 			i.Key = batch[0].Key + "/group"
-			i.Title = fmt.Sprintf("%s: roles of %d users changed", estate.PodOf(i.ServerURL), len(batch))
+			i.Title = fmt.Sprintf("%s: roles of %d users changed", estate.PodHostPort(i.ServerURL), len(batch))
 		}
 		messages = append(messages, messageOf(i, receiver.Roles, i.Key, "", p.now))
 	}
 
 	// During quiet hours the finished messages wait in the sent log. The engine reports only a user's last change, so building them later
 	// would miss a role that was granted and revoked overnight.
-	if p.quiet {
+	if p.inQuietHours {
 		p.sentLog.DelayedRoleMessages = messages
 		return
 	}

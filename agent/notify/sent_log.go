@@ -40,14 +40,14 @@ type SentIncident struct {
 
 	// The alert and its thread.
 
-	OpeningMessageID string       `json:"id"`                  // ID of the message that opened the incident
-	Thread           string       `json:"thread,omitempty"`    // ID of the first message about the problem, if that is not OpeningMessageID
-	BaseID           string       `json:"base"`                // OpeningMessageID without the suffix for BaseIDReuseCount
-	BaseIDReuseCount int          `json:"turn,omitempty"`      // number of earlier messages with the same BaseID
-	Title            string       `json:"title"`               // title of the alert's first message, repeated in its resolved message
-	QuotedOracleText string       `json:"quotation,omitempty"` // Oracle's words in the alert's first message, repeated in its resolved message
-	Resolved         bool         `json:"over,omitempty"`
-	EndedAlerts      []EndedAlert `json:"ended,omitempty"` // recently resolved alerts, whose ends are resent in case the receiver missed them
+	OpeningMessageID        string       `json:"id"`                  // ID of the message that opened the incident
+	Thread                  string       `json:"thread,omitempty"`    // ID of the first message about the problem, if that is not OpeningMessageID
+	BaseMessageID           string       `json:"base"`                // OpeningMessageID without the suffix for BaseMessageIDReuseCount
+	BaseMessageIDReuseCount int          `json:"turn,omitempty"`      // number of earlier messages with the same BaseMessageID
+	Title                   string       `json:"title"`               // title of the alert's first message, repeated in its resolved message
+	QuotedOracleText        string       `json:"quotation,omitempty"` // Oracle's words in the alert's first message, repeated in its resolved message
+	Resolved                bool         `json:"over,omitempty"`
+	EndedAlerts             []EndedAlert `json:"ended,omitempty"` // recently resolved alerts, whose ends are resent in case the receiver missed them
 
 	// The times that pace reminders, and limit the messages about a problem that comes and goes.
 
@@ -59,13 +59,13 @@ type SentIncident struct {
 
 	// Groups and outages. A group's members are announced together and resolved together, but each has an entry too.
 
-	LatestOnsetAt time.Time `json:"onset,omitzero"`     // when the incident, or the latest member of its group or outage, got its reason
-	Members       []string  `json:"members,omitempty"`  // for a group, the keys of all members that have ever joined
-	OutageMembers []string  `json:"affected,omitempty"` // for an outage, the keys of all members that its messages have listed
+	LastMemberOnsetAt time.Time `json:"onset,omitzero"`     // when the incident, or the latest member of its group or outage, got its reason
+	Members           []string  `json:"members,omitempty"`  // for a group, the keys of all members that have ever joined
+	OutageMembers     []string  `json:"affected,omitempty"` // for an outage, the keys of all members that its messages have listed
 	// AnnouncedMembers holds the keys of the members that need no further announcement. For a group, those are the Members that a message
 	// has listed. For an outage, they are the OutageMembers that have been failing ever since they were listed.
 	AnnouncedMembers   []string `json:"told,omitempty"`
-	Group              string   `json:"group,omitempty"` // for a member, the key of its group
+	GroupKey           string   `json:"group,omitempty"` // for a member, the key of its group
 	AlsoAnnouncedAlone bool     `json:"own,omitempty"`   // the member was also announced alone, so it must also be resolved alone
 	// SuspendedExpiryWarning is the warning of an expiry that the member had when it joined. That alert continues when the member leaves.
 	SuspendedExpiryWarning *SentIncident `json:"interrupted,omitempty"`
@@ -104,11 +104,11 @@ func (e SentIncident) warnsOfExpiry() bool {
 
 // hasOwnAlert reports whether the receiver has an open alert for this incident alone, as opposed to an alert for its group.
 func (e SentIncident) hasOwnAlert() bool {
-	return e.isOpen() && (e.Group == "" || e.AlsoAnnouncedAlone)
+	return e.isOpen() && (e.GroupKey == "" || e.AlsoAnnouncedAlone)
 }
 
-// subjects returns the keys of the integrations, directories and signers that had the problem of the entry with this key.
-func (e SentIncident) subjects(key string) []string {
+// affectedEntryKeys returns the keys of the integrations, directories and signers that had the problem of the entry with this key.
+func (e SentIncident) affectedEntryKeys(key string) []string {
 	if e.Name != "" {
 		return []string{key}
 	}
@@ -174,8 +174,8 @@ func (e SentIncident) isCriticalUnderRepair(i Incident) bool {
 	return (i.Reason == string(account.ReasonUnlockedWaiting) || i.InPlannedChange) && e.isOpenCriticalProblem()
 }
 
-// withUpdatesFrom returns e with what the current incident i changes without a message.
-func (e SentIncident) withUpdatesFrom(i Incident) SentIncident {
+// withSilentUpdatesFrom returns e with what the current incident i changes without a message.
+func (e SentIncident) withSilentUpdatesFrom(i Incident) SentIncident {
 	e.ProblemGoneSince = time.Time{}
 	if i.isGroup() {
 		e = e.withCurrentAnnouncedMembers(i)
@@ -196,7 +196,7 @@ func (e SentIncident) withUpdatesFrom(i Incident) SentIncident {
 // afterReopening returns e as an open entry that belongs to no group.
 func (e SentIncident) afterReopening() SentIncident {
 	e.Resolved = false
-	e.Group = ""
+	e.GroupKey = ""
 	e.AlsoAnnouncedAlone = false
 	e.SuspendedExpiryWarning = nil
 	return e
@@ -223,8 +223,8 @@ func (e SentIncident) hasAnnounced(i Incident) bool {
 	return !e.Resolved && (sameCause || e.Fingerprint == i.fingerprint())
 }
 
-// replacesWarning reports whether e is an open critical reminder that has taken the place of the warning i.
-func (e SentIncident) replacesWarning(i Incident) bool {
+// isReminderInPlaceOf reports whether e is an open critical reminder that has taken the place of the warning i.
+func (e SentIncident) isReminderInPlaceOf(i Incident) bool {
 	sameProblem := e.State == i.State && e.Reason == i.Reason && i.Severity != account.SeverityCritical
 	return e.isCriticalExpiryReminder() && sameProblem
 }
@@ -290,14 +290,14 @@ func (e SentIncident) openThread() string {
 // withNewID returns e with an ID for a new message. If the previous ID had the same base, the new ID gets a counter as a suffix,
 // because receivers may drop a message whose ID they have already seen.
 func (e SentIncident) withNewID(base string) SentIncident {
-	if e.BaseID != base {
-		e.BaseID = base
-		e.BaseIDReuseCount = 0
+	if e.BaseMessageID != base {
+		e.BaseMessageID = base
+		e.BaseMessageIDReuseCount = 0
 		e.OpeningMessageID = base
 		return e
 	}
 
-	e.BaseIDReuseCount++
-	e.OpeningMessageID = fmt.Sprintf("%s/t%d", base, e.BaseIDReuseCount)
+	e.BaseMessageIDReuseCount++
+	e.OpeningMessageID = fmt.Sprintf("%s/t%d", base, e.BaseMessageIDReuseCount)
 	return e
 }

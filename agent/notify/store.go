@@ -22,20 +22,20 @@ const (
 
 var errDiskHangs = errors.New("the disk does not respond")
 
-// writeTracker tracks which version of the state is on disk. Only writeLoop writes the state, so other goroutines never block on disk I/O.
+// writeTracker tracks which version of the state is on disk. Only saveStateLoop writes the state, so other goroutines never block on disk I/O.
 type writeTracker struct {
-	requestedVersion    int64                                 // the newest version of the state; incremented by each write request
-	lastTriedVersion    int64                                 // the version of the last finished write, successful or not
-	writeFinishedSignal chan struct{}                         // closed and replaced after each write
-	lastWriteAt         time.Time                             // when the last write finished
-	writeNowSignal      chan struct{}                         // requests an immediate write
-	writeSoonSignal     chan struct{}                         // requests a delayed write
-	unstored            map[string]map[string]unstoredMessage // messages that are not on disk yet, by receiver and ID
-	fault               string                                // why the last write failed, or empty
+	requestedVersion    int64                                      // the newest version of the state; incremented by each write request
+	lastTriedVersion    int64                                      // the version of the last finished write, successful or not
+	writeFinishedSignal chan struct{}                              // closed and replaced after each write
+	lastWriteAt         time.Time                                  // when the last write finished
+	writeNowSignal      chan struct{}                              // requests an immediate write
+	writeSoonSignal     chan struct{}                              // requests a delayed write
+	unstoredByReceiver  map[string]map[string]messageAwaitingWrite // messages that are not on disk yet, by receiver and ID
+	fault               string                                     // why the last write failed, or empty
 }
 
-// unstoredMessage records when a message was queued, and the first version of the state that contains the message.
-type unstoredMessage struct {
+// messageAwaitingWrite records when a message was queued, and the first version of the state that contains the message.
+type messageAwaitingWrite struct {
 	firstStateVersion int64
 	queuedAt          time.Time
 }
@@ -45,7 +45,7 @@ func newWriteTracker() writeTracker {
 		writeFinishedSignal: make(chan struct{}),
 		writeNowSignal:      make(chan struct{}, 1),
 		writeSoonSignal:     make(chan struct{}, 1),
-		unstored:            map[string]map[string]unstoredMessage{},
+		unstoredByReceiver:  map[string]map[string]messageAwaitingWrite{},
 	}
 }
 
@@ -61,16 +61,16 @@ func (n *Notifier) requestWrite(urgent bool) {
 
 // markUnstored marks messages as not yet stored.
 func (s *writeTracker) markUnstored(receiver string, messages []receiver.Message, now time.Time) {
-	if len(messages) > 0 && s.unstored[receiver] == nil {
-		s.unstored[receiver] = map[string]unstoredMessage{}
+	if len(messages) > 0 && s.unstoredByReceiver[receiver] == nil {
+		s.unstoredByReceiver[receiver] = map[string]messageAwaitingWrite{}
 	}
 	for _, m := range messages {
-		s.unstored[receiver][m.ID] = unstoredMessage{firstStateVersion: s.requestedVersion, queuedAt: now}
+		s.unstoredByReceiver[receiver][m.ID] = messageAwaitingWrite{firstStateVersion: s.requestedVersion, queuedAt: now}
 	}
 }
 
-// writeLoop stores the state on request until ctx ends.
-func (n *Notifier) writeLoop(ctx context.Context) {
+// saveStateLoop stores the state on request until ctx ends.
+func (n *Notifier) saveStateLoop(ctx context.Context) {
 	var took time.Duration
 	for ctx.Err() == nil {
 		select {
@@ -120,7 +120,7 @@ func (n *Notifier) saveState() {
 
 // markStored records that all messages queued up to the given state version are on disk.
 func (s *writeTracker) markStored(version int64) {
-	for _, messages := range s.unstored {
+	for _, messages := range s.unstoredByReceiver {
 		for id, queued := range messages {
 			if queued.firstStateVersion <= version {
 				delete(messages, id)
@@ -152,7 +152,7 @@ func (n *Notifier) awaitStored(ctx context.Context, name, id string) {
 	defer n.mu.Unlock()
 
 	for ctx.Err() == nil {
-		queued, unstored := n.writeTracker.unstored[name][id]
+		queued, unstored := n.writeTracker.unstoredByReceiver[name][id]
 		if !unstored {
 			return
 		}
@@ -161,7 +161,7 @@ func (n *Notifier) awaitStored(ctx context.Context, name, id string) {
 		writeFailed := n.writeTracker.lastTriedVersion >= queued.firstStateVersion
 		timeLeft := time.Until(latest(queued.queuedAt, n.writeTracker.lastWriteAt).Add(storeTimeout))
 		if writeFailed || timeLeft <= 0 {
-			delete(n.writeTracker.unstored[name], id)
+			delete(n.writeTracker.unstoredByReceiver[name], id)
 			n.count(name, Unstored, 1)
 			if !writeFailed {
 				n.setStoreFault(errDiskHangs)

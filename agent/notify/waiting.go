@@ -22,8 +22,8 @@ type receiverFailure struct {
 	fault               string    // the last error
 }
 
-// after returns f with one more failed delivery.
-func (f receiverFailure) after(err error, now time.Time) receiverFailure {
+// afterFailedDelivery returns f with one more failed delivery.
+func (f receiverFailure) afterFailedDelivery(err error, now time.Time) receiverFailure {
 	if f.since.IsZero() {
 		f.since = now
 	}
@@ -35,9 +35,9 @@ func (f receiverFailure) after(err error, now time.Time) receiverFailure {
 // 15 minutes.
 const greylistingPeriod = 20 * time.Minute
 
-// afterDeferredProbe returns f with one more probe that a mail server deferred. The fault shows at once, but the receiver is failing only if
+// afterProbeDeferredByServer returns f with one more probe that a mail server deferred. The fault shows at once, but the receiver is failing only if
 // the deferrals outlast greylisting, or if it was down before.
-func (f receiverFailure) afterDeferredProbe(err error, now time.Time) receiverFailure {
+func (f receiverFailure) afterProbeDeferredByServer(err error, now time.Time) receiverFailure {
 	if f.probesDeferredSince.IsZero() {
 		f.probesDeferredSince = now
 	}
@@ -117,7 +117,7 @@ func (n *Notifier) snapshotFor(set *receiverSet) (estate.Snapshot, map[string]ma
 			Fault:             oldest.fault,
 			Untested:          hasProbe && !n.probePassed[name],
 			MinSeverity:       to.Settings.MinSeverity,
-			Scope:             selections[name].scope,
+			Scope:             selections[name].matchedIntegrations,
 			EmptyMatchWarning: selections[name].emptyMatchWarning,
 		})
 	}
@@ -144,5 +144,5 @@ func (n *Notifier) setRefreshFailures(name string, count int, err error) {
 		delete(n.resendFailures, name)
 		return
 	}
-	n.resendFailures[name] = resendFailures{receiverFailure: n.resendFailures[name].after(err, clock.Monotonic()), incidentCount: count}
+	n.resendFailures[name] = resendFailures{receiverFailure: n.resendFailures[name].afterFailedDelivery(err, clock.Monotonic()), incidentCount: count}
 }

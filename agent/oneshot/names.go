@@ -29,10 +29,10 @@ func Resolve(ctx context.Context, e Engine, mounts, texts []string) ([]Integrati
 	return names, nil
 }
 
-// CorrectCase returns a copy of texts with the letter case of integration names corrected. A name that does not exist is replaced by
+// CorrectIntegrationNameCase returns a copy of texts with the letter case of integration names corrected. A name that does not exist is replaced by
 // MOUNT/NAME if exactly one integration matches it when case is ignored. Other texts are left for Resolve, as are all texts if the caller may
 // not read the report.
-func CorrectCase(ctx context.Context, e Engine, mounts, texts []string) []string {
+func CorrectIntegrationNameCase(ctx context.Context, e Engine, mounts, texts []string) []string {
 	readAll := sync.OnceValue(func() []estate.Status { return estate.Snapshot{Mounts: Read(ctx, e, mounts)}.Statuses() })
 	texts = slices.Clone(texts)
 	for i, text := range texts {
@@ -77,8 +77,8 @@ func (n IntegrationRef) Find(statuses []estate.Status) []IntegrationRef {
 	return similar
 }
 
-// Ambiguous returns the error for a name that matches several integrations. The error lists those in found as alternatives.
-func Ambiguous(name string, found []IntegrationRef) error {
+// AmbiguousNameError returns the error for a name that matches several integrations. The error lists those in found as alternatives.
+func AmbiguousNameError(name string, found []IntegrationRef) error {
 	if found[0].Name != name {
 		return fmt.Errorf("no integration is named %s, and several differ only in letter case: use %s", name, joinNamesWithOr(found))
 	}
@@ -114,7 +114,7 @@ func resolve(ctx context.Context, e Engine, mounts []string, text string) (Integ
 	case 1:
 		return found[0], nil
 	}
-	return IntegrationRef{}, Ambiguous(name.Name, found)
+	return IntegrationRef{}, AmbiguousNameError(name.Name, found)
 }
 
 // parseIntegrationRef separates a name from its optional mount. Errors omit malformed text, which may be a secret typed by mistake.

@@ -24,8 +24,8 @@ const (
 	Running    RotationOutcome = "goes_on"    // the command stopped waiting, but the engine continues the rotation
 )
 
-// Rotation is the result of Rotate.
-type Rotation struct {
+// RotationResult is the result of Rotate.
+type RotationResult struct {
 	Status                   estate.Status
 	Outcome                  RotationOutcome
 	CredentialVersionChanged bool // the credential's version is not the one from before the rotation
@@ -39,10 +39,10 @@ type RotationProgress struct {
 
 // Rotate rotates an integration's password, and waits until the rotation ends or needs a person, or until ctx ends. It calls report for
 // each new phase. An error means that the rotation did not start, or that its result is unknown.
-func Rotate(ctx context.Context, e Engine, name IntegrationRef, report func(RotationProgress)) (Rotation, error) {
+func Rotate(ctx context.Context, e Engine, name IntegrationRef, report func(RotationProgress)) (RotationResult, error) {
 	before, err := e.Status(ctx, name.Mount, name.Name)
 	if err != nil {
-		return Rotation{}, err
+		return RotationResult{}, err
 	}
 
 	status, warnings, err := e.Rotate(ctx, name.Mount, name.Name)
@@ -64,7 +64,7 @@ func Rotate(ctx context.Context, e Engine, name IntegrationRef, report func(Rota
 
 	// Keep polling through an outage or a failover of Vault.
 	status, err = AwaitRotation(ctx, e, name, status, rotationPollInterval, keepWaiting, engine.Unreachable, engine.Sealed, engine.StandbyNode)
-	return Rotation{
+	return RotationResult{
 		Status:                   status,
 		Outcome:                  RotationOutcomeOf(before, status, hasToWait),
 		CredentialVersionChanged: status.CredentialVersion != before.CredentialVersion,
@@ -96,17 +96,17 @@ func AwaitRotation(
 
 // outcomeOfError interprets rotateErr, the error of a request to rotate. If the integration's status shows that the rotation started and
 // failed, it returns the outcome NotRotated and reports the error as a warning. Otherwise it returns rotateErr.
-func outcomeOfError(ctx context.Context, e Engine, name IntegrationRef, report func(RotationProgress), rotateErr error) (Rotation, error) {
+func outcomeOfError(ctx context.Context, e Engine, name IntegrationRef, report func(RotationProgress), rotateErr error) (RotationResult, error) {
 	fault := engine.FaultOf(rotateErr)
 	if fault.Kind != engine.Refused {
-		return Rotation{}, rotateErr
+		return RotationResult{}, rotateErr
 	}
 	now, err := e.Status(ctx, name.Mount, name.Name)
 	if err != nil || !fault.IsRotationFailureIn(now) {
-		return Rotation{}, rotateErr // rotateErr is more useful than an error from reading the status
+		return RotationResult{}, rotateErr // rotateErr is more useful than an error from reading the status
 	}
 	report(RotationProgress{Phase: now.RotationPhase, Warnings: []string{rotateErr.Error()}})
-	return Rotation{Status: now, Outcome: NotRotated}, nil
+	return RotationResult{Status: now, Outcome: NotRotated}, nil
 }
 
 // RotationOutcomeOf derives a rotation's outcome by comparing the current status with the status before the rotation. If the command had to

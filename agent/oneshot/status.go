@@ -27,9 +27,9 @@ type IntegrationRef struct{ Mount, Name string }
 // StatusResult is the result of a request for one integration.
 type StatusResult struct {
 	IntegrationRef
-	Status   estate.Status
-	Warnings []string
-	Fault    string // why the request failed, or empty if it succeeded
+	Status    estate.Status
+	Warnings  []string
+	ErrorText string // why the request failed, or empty if it succeeded
 }
 
 // maxReads limits the number of concurrent status reads.
@@ -71,9 +71,9 @@ func newStatusResult(ctx context.Context, name IntegrationRef, status estate.Sta
 	switch {
 	case err == nil:
 	case ctx.Err() != nil:
-		result.Fault = "did not respond before " + WhyEnded(ctx)
+		result.ErrorText = "did not respond before " + WhyEnded(ctx)
 	default:
-		result.Fault = err.Error()
+		result.ErrorText = err.Error()
 	}
 	return result
 }

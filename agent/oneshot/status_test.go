@@ -80,7 +80,7 @@ func TestCheckLimitsConcurrencyAndKeepsOrder(t *testing.T) {
 			name := names(20)[i]
 			want := oneshot.StatusResult{IntegrationRef: name}
 			if i == 3 {
-				want.Fault = "not_found it is"
+				want.ErrorText = "not_found it is"
 			} else {
 				want.Status = estate.Status{Mount: name.Mount, Name: name.Name}
 				want.Warnings = []string{"about " + name.Name}
@@ -112,7 +112,7 @@ func TestCheckReportsTimeout(t *testing.T) {
 
 		var faults []string
 		for _, a := range answers {
-			faults = append(faults, a.Fault)
+			faults = append(faults, a.ErrorText)
 		}
 
 		const over = "the time limit of the command ended, which --timeout sets"
@@ -137,8 +137,8 @@ func TestCheckReportsInterruption(t *testing.T) {
 		time.AfterFunc(time.Second, interrupt)
 
 		answers := checkAll(ctx, e, names(9), func(string) {})
-		if answers[0].Fault != "did not respond before the command was interrupted" ||
-			answers[8].Fault != "was not checked, because the command was interrupted" {
+		if answers[0].ErrorText != "did not respond before the command was interrupted" ||
+			answers[8].ErrorText != "was not checked, because the command was interrupted" {
 			t.Errorf("%+v", answers)
 		}
 	})
@@ -162,7 +162,7 @@ func TestStatuses(t *testing.T) {
 			t.Errorf("answer %d has the status of %q, want %q", i, got, want)
 		}
 	}
-	if got, want := answers[1].Fault, "denied it is"; got != want {
+	if got, want := answers[1].ErrorText, "denied it is"; got != want {
 		t.Errorf("fault of answer 1 = %q, want %q", got, want)
 	}
 
@@ -322,7 +322,7 @@ func TestCaseIsIgnoredOnlyWithoutExactMatch(t *testing.T) {
 		},
 	}
 
-	got := oneshot.CorrectCase(t.Context(), e, []string{"of"}, []string{"gl", "of/GL", "Gl", "AP", "of/Ap", "xx"})
+	got := oneshot.CorrectIntegrationNameCase(t.Context(), e, []string{"of"}, []string{"gl", "of/GL", "Gl", "AP", "of/Ap", "xx"})
 	if want := []string{"gl", "of/GL", "Gl", "of/ap", "of/ap", "xx"}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}

@@ -20,10 +20,10 @@ const (
 
 // SweepResult is the result of one mount's sweep.
 type SweepResult struct {
-	Mount    string
-	Progress estate.SweepProgress // valid only if Started is set
-	Started  bool
-	Fault    string // why the sweep did not finish, or empty if it did
+	Mount     string
+	Progress  estate.SweepProgress // valid only if Started is set
+	Started   bool
+	ErrorText string // why the sweep did not finish, or empty if it did
 }
 
 // Sweep sweeps all mounts concurrently, and waits until they finish. It calls report with each mount's progress.
@@ -49,7 +49,7 @@ func sweep(ctx context.Context, e Engine, mount string, dryRun bool, report func
 		begun := clock.Monotonic()
 		progress, err := e.Sweep(ctx, mount, request)
 		if err != nil {
-			swept.Fault = whyUnfinished(ctx, swept.Started, err)
+			swept.ErrorText = unfinishedSweepMessage(ctx, swept.Started, err)
 			return swept
 		}
 		if swept.Started && !sameSweep(swept.Progress, progress) {
@@ -64,13 +64,13 @@ func sweep(ctx context.Context, e Engine, mount string, dryRun bool, report func
 			return swept
 		}
 		if !Sleep(ctx, sweepPollInterval-time.Since(begun)) {
-			swept.Fault = whyUnfinished(ctx, true, ctx.Err())
+			swept.ErrorText = unfinishedSweepMessage(ctx, true, ctx.Err())
 			return swept
 		}
 	}
 }
 
-func whyUnfinished(ctx context.Context, started bool, err error) string {
+func unfinishedSweepMessage(ctx context.Context, started bool, err error) string {
 	if started && ctx.Err() != nil {
 		return "the sweep was still running when " + WhyEnded(ctx) + ": it continues in Vault, and the command status shows its result"
 	}
@@ -81,7 +81,7 @@ func whyUnfinished(ctx context.Context, started bool, err error) string {
 // result from the earlier response, a new sweep has started.
 func sameSweep(before, now estate.SweepProgress) bool {
 	for _, result := range before.Results {
-		if !slices.ContainsFunc(now.Results, func(r estate.SweepResult) bool { return r.Name == result.Name }) {
+		if !slices.ContainsFunc(now.Results, func(r estate.SweptEntry) bool { return r.Name == result.Name }) {
 			return false
 		}
 	}

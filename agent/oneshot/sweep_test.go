@@ -17,7 +17,7 @@ import (
 func progress(due, remaining int, ended ...string) estate.SweepProgress {
 	p := estate.SweepProgress{Due: due, Checked: len(ended), Remaining: remaining}
 	for _, name := range ended {
-		p.Results = append(p.Results, estate.SweepResult{Name: name, Action: "check"})
+		p.Results = append(p.Results, estate.SweptEntry{Name: name, Action: "check"})
 	}
 	return p
 }
@@ -54,22 +54,22 @@ func TestSweep(t *testing.T) {
 		"a dry run is one request": {
 			dryRun: true, answers: []estate.SweepProgress{progress(3, 3)}, want: oneshot.SweepResult{Started: true, Progress: progress(3, 3)}, wantCalls: 1,
 		},
-		"first request fails": {fails: fault(engine.Denied), want: oneshot.SweepResult{Fault: "denied it is"}, wantCalls: 1},
+		"first request fails": {fails: fault(engine.Denied), want: oneshot.SweepResult{ErrorText: "denied it is"}, wantCalls: 1},
 		"later request fails": {
 			answers: []estate.SweepProgress{progress(3, 1, "a", "b")}, fails: fault(engine.Sealed), latency: 10 * time.Second,
-			want: oneshot.SweepResult{Started: true, Progress: progress(3, 1, "a", "b"), Fault: "sealed it is"}, wantCalls: 2, duration: 20 * time.Second,
+			want: oneshot.SweepResult{Started: true, Progress: progress(3, 1, "a", "b"), ErrorText: "sealed it is"}, wantCalls: 2, duration: 20 * time.Second,
 		},
 		"timeout before the first response": {
 			answers: []estate.SweepProgress{progress(3, 3)}, latency: 2 * time.Minute,
-			want: oneshot.SweepResult{Fault: "unreachable it is"}, wantCalls: 1, duration: time.Minute,
+			want: oneshot.SweepResult{ErrorText: "unreachable it is"}, wantCalls: 1, duration: time.Minute,
 		},
 		"timeout during the second request": {
 			answers: []estate.SweepProgress{progress(3, 1, "a", "b")}, latency: 40 * time.Second,
-			want: oneshot.SweepResult{Started: true, Progress: progress(3, 1, "a", "b"), Fault: stillRunning}, wantCalls: 2, duration: time.Minute,
+			want: oneshot.SweepResult{Started: true, Progress: progress(3, 1, "a", "b"), ErrorText: stillRunning}, wantCalls: 2, duration: time.Minute,
 		},
 		"timeout just after a response": {
 			answers: []estate.SweepProgress{progress(3, 1, "a", "b")}, latency: 59900 * time.Millisecond,
-			want: oneshot.SweepResult{Started: true, Progress: progress(3, 1, "a", "b"), Fault: stillRunning}, wantCalls: 2, duration: time.Minute,
+			want: oneshot.SweepResult{Started: true, Progress: progress(3, 1, "a", "b"), ErrorText: stillRunning}, wantCalls: 2, duration: time.Minute,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -130,7 +130,7 @@ func TestMountsAreSweptConcurrently(t *testing.T) {
 
 		want := []oneshot.SweepResult{
 			{Mount: "of", Started: true, Progress: progress(1, 0, "of")},
-			{Mount: "og", Fault: "not_found it is"},
+			{Mount: "og", ErrorText: "not_found it is"},
 			{Mount: "oh", Started: true, Progress: progress(1, 0, "oh")},
 		}
 		if diff := cmp.Diff(want, swept); diff != "" {

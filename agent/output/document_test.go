@@ -60,7 +60,7 @@ func sampleSweep(t *testing.T) output.Sweep {
 	return output.Sweep{
 		StatusAfter: sampleEstate(t),
 		Progresses: []estate.SweepProgress{
-			{Mount: "of", Due: 9, Checked: 4, Rotated: 1, Failed: 2, Skipped: 1, Remaining: 2, Results: []estate.SweepResult{
+			{Mount: "of", Due: 9, Checked: 4, Rotated: 1, Failed: 2, Skipped: 1, Remaining: 2, Results: []estate.SweptEntry{
 				{Name: "ap", Action: "check", State: account.StateExpired, Reason: "past_age", DueSince: at(-2 * time.Hour)},
 				{Name: "ar", Action: "skip", State: account.StatePaused, Reason: "paused"},
 				{Name: "directory/corp", Action: "rotate", DueSince: at(-3 * account.Day)},

@@ -31,7 +31,7 @@ type StatusView struct {
 
 	// Causes holds the pod faults that several integrations share. If Statuses is a selection, the causes are still derived from all
 	// integrations of the mounts.
-	Causes estate.Causes
+	Causes estate.CausesByIntegration
 
 	TroubledServices    []estate.SignerOrDirectoryStatus // the directories and signers in trouble
 	ServicesSetExitCode bool                             // TroubledServices affect the exit code; otherwise they are only shown

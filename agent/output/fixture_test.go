@@ -26,7 +26,7 @@ func status(t *testing.T, mount, name string, severity account.Severity, state a
 	if fields != "" {
 		raw += "," + fields
 	}
-	read, err := estate.ReadStatus(mount, name, []byte(raw+"}"))
+	read, err := estate.ParseStatus(mount, name, []byte(raw+"}"))
 	if err != nil {
 		t.Fatal(err)
 	}

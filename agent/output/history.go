@@ -33,8 +33,8 @@ func (h History) Write(w io.Writer, format Format, style Style) error {
 	}
 
 	t := table{
-		headings: []string{"TIME (UTC)", "EVENT", "STATE", "REASON", "ACTOR", "VERSION", "USER", "ROLES"},
-		optional: []string{"VERSION", "USER", "ROLES"},
+		headings:         []string{"TIME (UTC)", "EVENT", "STATE", "REASON", "ACTOR", "VERSION", "USER", "ROLES"},
+		optionalHeadings: []string{"VERSION", "USER", "ROLES"},
 	}
 	for _, e := range h.Events {
 		t.rows = append(t.rows, eventRow(e))

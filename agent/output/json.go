@@ -22,11 +22,11 @@ type statusDocument struct {
 	Generated       string                           `json:"generated_time"`
 	Integrations    []map[string]json.RawMessage     `json:"integrations"`
 	Faults          []FailedRequest                  `json:"faults,omitempty"`
-	SharedProblems  []problemDocument                `json:"shared_problems,omitempty"`  // problems of two or more integrations
+	SharedProblems  []sharedProblemDocument          `json:"shared_problems,omitempty"`  // problems of two or more integrations
 	ServiceProblems []estate.SignerOrDirectoryStatus `json:"service_problems,omitempty"` // directories and signers in trouble
 }
 
-type problemDocument struct {
+type sharedProblemDocument struct {
 	Mount    string           `json:"mount"`
 	Pod      string           `json:"pod"`
 	State    account.State    `json:"state"`
@@ -58,7 +58,7 @@ func (e StatusView) writeJSON(w io.Writer) error {
 			continue
 		}
 
-		problem := problemDocument{
+		problem := sharedProblemDocument{
 			Mount:    p[0].Mount,
 			Pod:      p[0].Pod(),
 			State:    p[0].State,

@@ -15,7 +15,7 @@ func TestPastMaxAgeCrossesNoCriticalThreshold(t *testing.T) {
 		`"state": "expiring", "reason": "password_past_max_age"`,
 		`"state": "limited", "reason": "module_forbidden", "rules": {"max_age_enforced": false}`,
 	} {
-		status, err := estate.ReadStatus("fin", "gl", []byte(`{`+verdict+`, "severity": "warning",
+		status, err := estate.ParseStatus("fin", "gl", []byte(`{`+verdict+`, "severity": "warning",
 			"password_expiry_time": "2026-01-01T00:00:00Z", "days_until_expiry": -3}`))
 		if err != nil {
 			t.Fatal(err)

@@ -87,8 +87,8 @@ func (s Sweep) summaryLine(p estate.SweepProgress) string {
 // table lists the sweep's actions. Except in a dry run, it omits checks that found no problem.
 func (s Sweep) table(p estate.SweepProgress) table {
 	t := table{
-		headings: []string{"NAME", "ACTION", "STATE", "REASON", "DUE"},
-		optional: []string{"STATE", "REASON", "DUE"},
+		headings:         []string{"NAME", "ACTION", "STATE", "REASON", "DUE"},
+		optionalHeadings: []string{"STATE", "REASON", "DUE"},
 	}
 	results := slices.Clone(p.Results)
 	if s.DryRun {
@@ -107,7 +107,7 @@ func (s Sweep) table(p estate.SweepProgress) table {
 }
 
 // byDue sorts the longest overdue first. Entries without a due time come last, ordered by name.
-func byDue(a, z estate.SweepResult) int {
+func byDue(a, z estate.SweptEntry) int {
 	if a.DueSince == nil && z.DueSince == nil {
 		return strings.Compare(a.Name, z.Name)
 	}

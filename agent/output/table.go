@@ -12,8 +12,8 @@ const gap = "  "
 type table struct {
 	headings []string
 	rows     []row
-	// optional lists the headings of the columns that may be omitted.
-	optional []string
+	// optionalHeadings lists the headings of the columns that may be omitted.
+	optionalHeadings []string
 }
 
 type row struct {
@@ -79,7 +79,7 @@ func (t table) visibleColumns(bound int) []int {
 	widths := t.widths()
 	var kept []int
 	for column := range t.headings {
-		if t.filled(column) || !t.isOptional(column) {
+		if t.columnHasValues(column) || !t.isOptional(column) {
 			kept = append(kept, column)
 		}
 	}
@@ -100,9 +100,11 @@ func tableWidth(kept, widths []int) int {
 	return sum
 }
 
-func (t table) isOptional(column int) bool { return slices.Contains(t.optional, t.headings[column]) }
+func (t table) isOptional(column int) bool {
+	return slices.Contains(t.optionalHeadings, t.headings[column])
+}
 
-func (t table) filled(column int) bool {
+func (t table) columnHasValues(column int) bool {
 	for _, r := range t.rows {
 		if r.cells[column] != "" && r.cells[column] != unknownCell {
 			return true

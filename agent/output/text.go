@@ -49,8 +49,8 @@ func (e StatusView) writeEmptyMessage(w io.Writer) error {
 
 func (e StatusView) table() table {
 	t := table{
-		headings: []string{"NAME", "STATE", "SEVERITY", "EXPIRES", "LAST LOGIN", "NEXT CHECK", "ACCESS", "USER", "ROTATION", "OWNER", "DESCRIPTION"},
-		optional: []string{"EXPIRES", "LAST LOGIN", "NEXT CHECK", "ACCESS", "USER", "ROTATION", "OWNER", "DESCRIPTION"},
+		headings:         []string{"NAME", "STATE", "SEVERITY", "EXPIRES", "LAST LOGIN", "NEXT CHECK", "ACCESS", "USER", "ROTATION", "OWNER", "DESCRIPTION"},
+		optionalHeadings: []string{"EXPIRES", "LAST LOGIN", "NEXT CHECK", "ACCESS", "USER", "ROTATION", "OWNER", "DESCRIPTION"},
 	}
 	for _, s := range estate.ByUrgency(e.Statuses) {
 		t.rows = append(t.rows, row{

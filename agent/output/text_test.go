@@ -180,7 +180,7 @@ func TestControlCharactersAreRemoved(t *testing.T) {
 	swept := output.Sweep{
 		StatusAfter: e,
 		Progresses: []estate.SweepProgress{
-			{Mount: evil, Results: []estate.SweepResult{{Name: evil, Action: evil, State: evil, Reason: evil}}},
+			{Mount: evil, Results: []estate.SweptEntry{{Name: evil, Action: evil, State: evil, Reason: evil}}},
 		},
 	}
 

@@ -65,7 +65,7 @@ func dateAndDistance(at, now time.Time) string {
 
 // expiryCell returns the table's cell for the password's expiry.
 func expiryCell(s estate.Status, now time.Time) string {
-	orEarlier := account.OrEarlier(s.ExpiryFromAssumedAge(now))
+	orEarlier := account.OrEarlierSuffix(s.ExpiryFromAssumedAge(now))
 	switch {
 	case s.Expiry == nil, s.PasswordEndedBeforeExpiry(now):
 		return unknownCell

@@ -74,7 +74,7 @@ func (e StatusView) detailFields(s estate.Status) []field {
 	fields = append(fields, standbyFields(s)...)
 	fields = append(fields, tokenFields(s)...)
 	fields = append(fields, field{label: "Owner", text: s.Owner}, field{label: "Description", text: s.Description})
-	for _, warning := range wording.WarningsForAgent(s.Warnings) {
+	for _, warning := range wording.WarningsForAgentUsers(s.Warnings) {
 		fields = append(fields, field{label: "Warning", text: warning})
 	}
 
@@ -117,7 +117,7 @@ func expiryText(s estate.Status, now time.Time) string {
 	case s.PasswordEndedBeforeExpiry(now):
 		return ""
 	case s.Expiry != nil && s.ExpiresByPolicyOnly():
-		return "none in Oracle; password_max_age ends on " + dateAndDistance(*s.Expiry, now) + account.OrEarlier(s.ExpiryFromAssumedAge(now))
+		return "none in Oracle; password_max_age ends on " + dateAndDistance(*s.Expiry, now) + account.OrEarlierSuffix(s.ExpiryFromAssumedAge(now))
 	case s.Reason == account.ReasonPastExpiry && s.Expiry != nil: // the password still works
 		return "the password was due to expire on " + dateAndDistance(*s.Expiry, now)
 	case s.ExpiryFromAssumedAge(now):
@@ -199,7 +199,7 @@ func standbyFields(s estate.Status) []field {
 	if other.OK() || other.Reason == s.Reason {
 		return fields
 	}
-	return append(fields, furtherAdvice(s, other.Message, other.RepairCommand, other.Warnings)...)
+	return append(fields, adviceLinesNotYetShown(s, other.Message, other.RepairCommand, other.Warnings)...)
 }
 
 // tokenFields returns the lines about access by tokens. It omits the result of the last token check if the integration has no password,
@@ -224,12 +224,12 @@ func tokenFields(s estate.Status) []field {
 	if token.Severity == account.SeverityOK || token.Reason == s.Reason {
 		return fields
 	}
-	return append(fields, furtherAdvice(s, token.Message, token.RepairCommand, token.Warnings)...)
+	return append(fields, adviceLinesNotYetShown(s, token.Message, token.RepairCommand, token.Warnings)...)
 }
 
-// furtherAdvice returns the lines for the message, action and warnings of a standby account or a token check. It omits whatever the view
+// adviceLinesNotYetShown returns the lines for the message, action and warnings of a standby account or a token check. It omits whatever the view
 // already shows for the integration s.
-func furtherAdvice(s estate.Status, message, action string, warnings []string) []field {
+func adviceLinesNotYetShown(s estate.Status, message, action string, warnings []string) []field {
 	unsaid := slices.DeleteFunc(strings.SplitAfter(message, ". "), func(sentence string) bool {
 		return strings.Contains(s.Message, strings.TrimSpace(sentence))
 	})
@@ -238,7 +238,7 @@ func furtherAdvice(s estate.Status, message, action string, warnings []string) [
 		fields = append(fields, field{text: action, command: true})
 	}
 
-	for _, warning := range wording.WarningsForAgent(warnings) {
+	for _, warning := range wording.WarningsForAgentUsers(warnings) {
 		if !slices.Contains(s.Warnings, warning) {
 			fields = append(fields, field{text: warning})
 		}

@@ -37,11 +37,11 @@ type moduleLine struct {
 	ModuleCode, Title string
 	Result            string
 	Tone              tone
-	HTTP              int
+	HTTPStatus        int
 	Probe             string
 }
 
-func accountOf(r statusRow, s statusDetails, now time.Time) accountCard {
+func accountOf(r statusWithMount, s statusDetails, now time.Time) accountCard {
 	a := accountCard{
 		diagnosis:      diagnosisOf(r.Message, r.RepairCommand, r.Warnings),
 		Badge:          badgeOf(r),
@@ -53,7 +53,7 @@ func accountOf(r statusRow, s statusDetails, now time.Time) accountCard {
 		BadgeSince:     momentOf(badgeSince(r), now),
 		Checklist:      s.checklistItems(loginWorks(r)),
 		Modules:        moduleLines(r),
-		DirectoryFacts: s.directoryFacts(now),
+		DirectoryFacts: s.userLookupFacts(now),
 	}
 	if directoryViewOutdated(r, s) {
 		markProblemsAsPast(a.DirectoryFacts)
@@ -123,7 +123,7 @@ func (s statusDetails) checklistItems(loginWorks bool) []checklistItem {
 }
 
 // moduleLines returns the selected modules, followed by any other modules that have a result.
-func moduleLines(r statusRow) []moduleLine {
+func moduleLines(r statusWithMount) []moduleLine {
 	codes := slices.Clone(r.SelectedModules)
 	for _, code := range slices.Sorted(maps.Keys(r.Modules)) {
 		if !slices.Contains(codes, code) {
@@ -136,7 +136,7 @@ func moduleLines(r statusRow) []moduleLine {
 		l := moduleLine{ModuleCode: code, Title: oracle.Module(code).Title(), Result: "not known", Tone: toneUnknown}
 		if m, probed := r.Modules[code]; probed {
 			l.Result = moduleResultText(m.Result)
-			l.HTTP = m.HTTPStatus
+			l.HTTPStatus = m.HTTPStatus
 			l.Probe = m.ProbedResource
 			switch {
 			case !m.Accessible():
@@ -145,7 +145,7 @@ func moduleLines(r statusRow) []moduleLine {
 				l.Tone = toneOK
 			default:
 				l.Result = "was available when the login last worked"
-				l.HTTP = 0
+				l.HTTPStatus = 0
 				l.Tone = toneQuiet
 			}
 		}

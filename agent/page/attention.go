@@ -54,7 +54,7 @@ func splitUnsharedProblems(groups []estate.Problem) []estate.Problem {
 // problemsOf groups the integrations that need attention. It leaves out those that fail only because of their signer, and returns the
 // mounts and names of these signers, which the page reports instead. It also leaves out integrations whose problem is that their
 // directory's own password expires, because the page reports that for the directory.
-func problemsOf(rows []statusRow, signers []signerLine) (problems []estate.Problem, blamed map[[2]string]bool) {
+func problemsOf(rows []statusWithMount, signers []signerLine) (problems []estate.Problem, blamed map[[2]string]bool) {
 	failing := map[[2]string]bool{}
 	blamed = map[[2]string]bool{}
 	for _, signer := range signers {
@@ -64,7 +64,7 @@ func problemsOf(rows []statusRow, signers []signerLine) (problems []estate.Probl
 	var statuses []estate.Status
 	for _, r := range rows {
 		switch signer := [2]string{r.mount.Path, r.FaultySigner()}; {
-		case !needsAttention(r), r.mount.ExpiringDirectory(*r.Status) != "":
+		case !needsAttention(r), r.mount.ExpiringDirectoryCausing(*r.Status) != "":
 		case failing[signer]:
 			blamed[signer] = true
 		default:
@@ -77,10 +77,10 @@ func problemsOf(rows []statusRow, signers []signerLine) (problems []estate.Probl
 
 // integrationProblemOf returns the view of a problem. The view describes the first affected integration in full, and names up to
 // maxNamesPerProblem further integrations and as many owners.
-func integrationProblemOf(s estate.Snapshot, p estate.Problem, whole estate.Causes, q query, now time.Time) integrationProblem {
+func integrationProblemOf(s estate.Snapshot, p estate.Problem, whole estate.CausesByIntegration, q query, now time.Time) integrationProblem {
 	advice, adviceFitsAll := p.Advice(whole)
 	mount := &s.Mounts[slices.IndexFunc(s.Mounts, func(m estate.Mount) bool { return m.Path == p[0].Mount })]
-	first := statusRow{&p[0], mount}
+	first := statusWithMount{&p[0], mount}
 	owners := p.Owners()
 	oldest := slices.MinFunc(p, func(a, z estate.Status) int { return estate.CompareTimes(a.StateSince, z.StateSince) })
 
@@ -88,7 +88,7 @@ func integrationProblemOf(s estate.Snapshot, p estate.Problem, whole estate.Caus
 		integrationLine:         integrationLineOf(first, now),
 		diagnosis:               diagnosisOf(advice.Message, advice.RepairCommand, withoutRotationOffWarning(first, advice.Warnings)),
 		DiagnosisIsExample:      !adviceFitsAll,
-		AffectedSince:           momentOf(badgeSince(statusRow{&oldest, mount}), now),
+		AffectedSince:           momentOf(badgeSince(statusWithMount{&oldest, mount}), now),
 		Owners:                  owners[:min(len(owners), maxNamesPerProblem)],
 		OmittedOwnerCount:       max(0, len(owners)-maxNamesPerProblem),
 		OmittedIntegrationCount: max(0, len(p)-1-maxNamesPerProblem),
@@ -108,7 +108,7 @@ func integrationProblemOf(s estate.Snapshot, p estate.Problem, whole estate.Caus
 	}
 
 	for i := 1; i < len(p) && i <= maxNamesPerProblem; i++ {
-		it.OtherIntegrations = append(it.OtherIntegrations, integrationLineOf(statusRow{&p[i], mount}, now))
+		it.OtherIntegrations = append(it.OtherIntegrations, integrationLineOf(statusWithMount{&p[i], mount}, now))
 	}
 	return it
 }
@@ -116,7 +116,7 @@ func integrationProblemOf(s estate.Snapshot, p estate.Problem, whole estate.Caus
 // withoutRotationOffWarning returns the warnings about r, except the one that suggests turning scheduled rotation on. After an import,
 // nearly every row would repeat that warning, and the page's summary already counts these integrations. Warnings have no codes, so the
 // warning is recognized by the command in its text.
-func withoutRotationOffWarning(r statusRow, warnings []string) []string {
+func withoutRotationOffWarning(r statusWithMount, warnings []string) []string {
 	return slices.DeleteFunc(slices.Clone(warnings), func(w string) bool { return r.RotationOff() && strings.Contains(w, "auto_rotate=true") })
 }
 
@@ -125,8 +125,8 @@ func (i integrationProblem) IntegrationCount() int {
 	return 1 + len(i.OtherIntegrations) + i.OmittedIntegrationCount
 }
 
-// LastOtherIndex returns the last index of OtherIntegrations, so that the template can omit the comma after the last name.
-func (i integrationProblem) LastOtherIndex() int { return len(i.OtherIntegrations) - 1 }
+// LastOtherIntegrationIndex returns the last index of OtherIntegrations, so that the template can omit the comma after the last name.
+func (i integrationProblem) LastOtherIntegrationIndex() int { return len(i.OtherIntegrations) - 1 }
 
 // problemEntry is an entry in the Problems section. Exactly one pointer is set.
 type problemEntry struct {
@@ -158,7 +158,7 @@ func (t problemEntry) rank() int {
 // problemEntriesOf returns the problems that match q, the most urgent first, and the number of integrations whose problems are omitted
 // because of maxIntegrationProblems. Among equally urgent problems, signers and directories come first, because many integrations depend on
 // them.
-func problemEntriesOf(s estate.Snapshot, v indexView, rows []statusRow, q query, now time.Time) (all []problemEntry, more int) {
+func problemEntriesOf(s estate.Snapshot, v indexView, rows []statusWithMount, q query, now time.Time) (all []problemEntry, more int) {
 	problems, blamed := problemsOf(q.filter(rows, now), v.Signers)
 	for _, l := range v.Signers {
 		if blamed[[2]string{l.Mount, l.Name}] || (l.HasProblem && q.matchesSigner(l)) {
@@ -173,7 +173,7 @@ func problemEntriesOf(s estate.Snapshot, v indexView, rows []statusRow, q query,
 	}
 
 	// Shared causes are looked for among all integrations, because q may filter out other users that the same pod rejects.
-	var whole estate.Causes
+	var whole estate.CausesByIntegration
 	if slices.ContainsFunc(problems, func(p estate.Problem) bool { return p[0].State == account.StateRejected }) {
 		whole = estate.CausesIn(s.Statuses())
 	}

@@ -8,8 +8,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// chart is a timeline with numbered markers (pins), and a legend that explains each marker.
-type chart struct {
+// timelineChart is a timeline with numbered markers (pins), and a legend that explains each marker.
+type timelineChart struct {
 	LegendID         string // the HTML id of the legend
 	AltText          string // a description for screen readers
 	Caption          string
@@ -32,7 +32,7 @@ const (
 )
 
 // layout returns a copy of c with its vertical positions set.
-func (c chart) layout() *chart {
+func (c timelineChart) layout() *timelineChart {
 	// From top to bottom, a chart has the rows (lanes) of its markers, the bars of the password's lifetime, the bar of states (the ribbon)
 	// and the axis. Lane 0 is the lowest row.
 	lanes := 1
@@ -62,16 +62,16 @@ func (c chart) layout() *chart {
 }
 
 // Y returns the vertical centre of a pin.
-func (c *chart) Y(p chartPin) int { return c.LaneCenterYs[p.Lane] }
+func (c *timelineChart) Y(p chartPin) int { return c.LaneCenterYs[p.Lane] }
 
 // StateTop returns the top edge of a segment. All segments share their bottom edge.
-func (c *chart) StateTop(s timeBarSegment) int { return c.StatesBottomY - s.Height }
+func (c *timelineChart) StateTop(s timeBarSegment) int { return c.StatesBottomY - s.Height }
 
 // DateY returns the baseline of the tick labels.
-func (c *chart) DateY() int { return c.AxisY + 17 }
+func (c *timelineChart) DateY() int { return c.AxisY + 17 }
 
 // lifetimeChartOf returns a chart of the password's lifetime and the integration's state over time, or nil if no date is known.
-func lifetimeChartOf(r statusRow, events []estate.Event, now time.Time) *chart {
+func lifetimeChartOf(r statusWithMount, events []estate.Event, now time.Time) *timelineChart {
 	expiryApplies := r.PrematurePasswordFault(now) == estate.NoPasswordFault
 	var expires *time.Time
 	if expiryApplies {
@@ -100,7 +100,7 @@ func lifetimeChartOf(r statusRow, events []estate.Event, now time.Time) *chart {
 		return nil
 	}
 
-	c := chart{
+	c := timelineChart{
 		LegendID:         "life-points",
 		Pins:             a.placePins(pins),
 		Ticks:            a.ticks(),
@@ -117,7 +117,7 @@ func lifetimeChartOf(r statusRow, events []estate.Event, now time.Time) *chart {
 
 // addLifetimeBars adds three bars, each drawn over the one before: the password's whole lifetime, the period in which the engine warns of
 // the expiry, and the part of the lifetime that has passed.
-func (c *chart) addLifetimeBars(a axis, r statusRow, now time.Time) {
+func (c *timelineChart) addLifetimeBars(a axis, r statusWithMount, now time.Time) {
 	end := a.to
 	if r.Expiry != nil {
 		end = *r.Expiry
@@ -160,7 +160,7 @@ func timeUnlessNear(at, other *time.Time, gap time.Duration) *time.Time {
 }
 
 // lifetimeCaption returns the caption of the chart of a password's life.
-func lifetimeCaption(r statusRow, now time.Time) string {
+func lifetimeCaption(r statusWithMount, now time.Time) string {
 	switch r.PrematurePasswordFault(now) {
 	case estate.PasswordExpired:
 		return "The password has expired, whatever its age."
@@ -181,12 +181,12 @@ func lifetimeCaption(r statusRow, now time.Time) string {
 	case r.PastUnenforcedExpiry(now):
 		return "The password reached its maximum age " + relative(*r.Expiry, now) + "."
 	case r.ExpiresByPolicyOnly():
-		when := relative(*r.Expiry, now) + account.OrEarlier(r.ExpiryFromAssumedAge(now))
+		when := relative(*r.Expiry, now) + account.OrEarlierSuffix(r.ExpiryFromAssumedAge(now))
 		return "The password reaches its maximum age " + when + ", but Oracle does not expire it."
 	case r.PastExpiry(now) && loginWorks(r) && r.Reason != account.ReasonPasswordTrouble:
 		return "The password passed its expiry date " + relative(*r.Expiry, now) + "."
 	case r.PastExpiry(now):
-		return "The password expired " + relative(*r.Expiry, now) + account.OrEarlier(r.PasswordSetSource == account.DateAssumed) + "."
+		return "The password expired " + relative(*r.Expiry, now) + account.OrEarlierSuffix(r.PasswordSetSource == account.DateAssumed) + "."
 	case r.ExpiryFromAssumedAge(now):
 		return "The password expires " + expiryOf(r, now).Label + ", because it was stored without its date and may be older."
 	case r.PasswordSet == nil || !r.PasswordSet.Before(*r.Expiry):
@@ -199,7 +199,7 @@ func lifetimeCaption(r statusRow, now time.Time) string {
 }
 
 // checkTimesChartOf returns a chart of the last and next checks, or nil if no time is known.
-func checkTimesChartOf(r statusRow, now time.Time) *chart {
+func checkTimesChartOf(r statusWithMount, now time.Time) *timelineChart {
 	pins := []chartPin{
 		pinAt("Last accepted login", timeUnlessNear(r.LastSuccess, r.LastCheck, time.Minute), now, toneOK),
 		pinAt("Last check", r.LastCheck, now, toneQuiet),
@@ -214,7 +214,7 @@ func checkTimesChartOf(r statusRow, now time.Time) *chart {
 		return nil
 	}
 
-	c := chart{
+	c := timelineChart{
 		LegendID: "check-points",
 		Pins:     a.placePins(pins),
 		Ticks:    a.ticks(),
@@ -225,7 +225,7 @@ func checkTimesChartOf(r statusRow, now time.Time) *chart {
 	return c.layout()
 }
 
-func nextCheckCaption(r statusRow, now time.Time) string {
+func nextCheckCaption(r statusWithMount, now time.Time) string {
 	switch {
 	case r.NextCheck == nil:
 		return "No check is scheduled."

@@ -25,7 +25,7 @@ func drawTime(t *rapid.T, label string) *time.Time {
 // For any times in the status, the parts of a chart stay inside it, are in chronological order, and do not overlap.
 func TestChartIsValidForAnyTimes(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		r := statusRow{mount: &estate.Mount{}, Status: &estate.Status{
+		r := statusWithMount{mount: &estate.Mount{}, Status: &estate.Status{
 			Expiry: drawTime(t, "expiry"), LastRotation: drawTime(t, "last rotation"), NextRotation: drawTime(t, "next rotation"),
 			LastCheck: drawTime(t, "last check"), LastSuccess: drawTime(t, "last success"), NextCheck: drawTime(t, "next check"),
 			Held: true, HeldUntil: drawTime(t, "held until"),
@@ -41,7 +41,7 @@ func TestChartIsValidForAnyTimes(t *testing.T) {
 			events = append(events, estate.Event{Seq: int64(i), Time: *at, ToState: rapid.SampledFrom(account.States()).Draw(t, "state")})
 		}
 
-		for _, c := range []*chart{lifetimeChartOf(r, events, now), checkTimesChartOf(r, now)} {
+		for _, c := range []*timelineChart{lifetimeChartOf(r, events, now), checkTimesChartOf(r, now)} {
 			if c != nil {
 				checkChart(t, c)
 			}
@@ -49,7 +49,7 @@ func TestChartIsValidForAnyTimes(t *testing.T) {
 	})
 }
 
-func checkChart(t *rapid.T, c *chart) {
+func checkChart(t *rapid.T, c *timelineChart) {
 	inside := func(what string, x float64) {
 		if math.IsNaN(x) || x < 0 || x > 100 {
 			t.Fatalf("%s stands at %v", what, x)
@@ -100,7 +100,7 @@ func checkChart(t *rapid.T, c *chart) {
 
 func TestPasswordLifeChart(t *testing.T) {
 	m := pagetest.Mount(t, "m", nil, pagetest.OK("gl"))
-	r := statusRow{Status: &m.Statuses[0], mount: &m}
+	r := statusWithMount{Status: &m.Statuses[0], mount: &m}
 	c := lifetimeChartOf(r, shortHistory(), now)
 	var words []string
 	for _, p := range c.Pins {
@@ -137,7 +137,7 @@ func TestPasswordLifeCaption(t *testing.T) {
 		"set at expiry":  {&soon, &soon, "The password expires in 10 days."},
 		"nothing at all": {nil, nil, "The expiry date of this password is unknown."},
 	} {
-		if got := lifetimeCaption(statusRow{Status: &estate.Status{Expiry: tt.expiry, PasswordSet: tt.set}}, now); got != tt.want {
+		if got := lifetimeCaption(statusWithMount{Status: &estate.Status{Expiry: tt.expiry, PasswordSet: tt.set}}, now); got != tt.want {
 			t.Errorf("%s: %q", name, got)
 		}
 	}

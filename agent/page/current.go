@@ -12,7 +12,7 @@ import (
 // this file decide which of those still hold, so that the page shows nothing that contradicts the state.
 
 // loginWorks reports whether the state says that the pod accepts a login.
-func loginWorks(r statusRow) bool {
+func loginWorks(r statusWithMount) bool {
 	return r.State == account.StateOK || r.State == account.StateLimited || r.State == account.StateExpiring
 }
 
@@ -35,7 +35,7 @@ func passwordFaultText(fault estate.PasswordFaultBeforeExpiry) string {
 
 // effectivePasswordExpiry returns the time by which passwords are sorted, which is normally the expiry date. It returns now if Oracle has
 // expired the password early or requires a new one, and nil if no date applies.
-func effectivePasswordExpiry(r statusRow, now time.Time) *time.Time {
+func effectivePasswordExpiry(r statusWithMount, now time.Time) *time.Time {
 	switch r.PrematurePasswordFault(now) {
 	case estate.NoPasswordFault:
 		return r.Expiry
@@ -59,15 +59,15 @@ func affectsOnlyPassword(reason account.Reason) bool {
 // problemMayAffectTokens reports whether the integration has a problem that may stop its tokens too, although the token's own status is not
 // critical. An example is a refused login without a known cause: the user may be locked, and the token's last check may have passed only
 // because the token was issued before the lock.
-func problemMayAffectTokens(r statusRow) bool {
+func problemMayAffectTokens(r statusWithMount) bool {
 	return r.Token != nil && r.Token.Severity != account.SeverityCritical && needsAttention(r) && !loginWorks(r) && !affectsOnlyPassword(r.Reason)
 }
 
 // stepRepair replaces a step of the move to tokens while the integration has a problem that must be repaired first.
 const stepRepair estate.MigrationStep = "repair"
 
-// steps returns the steps that the page shows, in their order.
-func steps() []estate.MigrationStep {
+// displayedMigrationSteps returns the steps that the page shows, in their order.
+func displayedMigrationSteps() []estate.MigrationStep {
 	return append([]estate.MigrationStep{stepRepair}, estate.MigrationSteps()...)
 }
 
@@ -78,8 +78,8 @@ func impliesWorkingToken(step estate.MigrationStep) bool {
 
 // nextMigrationStep returns the next step of the move to tokens. If that step implies a working token, but applications may be unable to log in, it
 // returns stepRepair instead. The exception is that Oracle has ended password logins, because moving to tokens is the repair for that.
-func nextMigrationStep(r statusRow, now time.Time) estate.MigrationStep {
-	step := r.NextStep(now)
+func nextMigrationStep(r statusWithMount, now time.Time) estate.MigrationStep {
+	step := r.NextMigrationStep(now)
 	failing := r.Critical() || (needsAttention(r) && !loginWorks(r))
 	if impliesWorkingToken(step) && failing && r.Reason != account.ReasonPasswordLoginsEnded {
 		return stepRepair
@@ -89,7 +89,7 @@ func nextMigrationStep(r statusRow, now time.Time) estate.MigrationStep {
 
 // badgeSince returns when the condition that r's badge names began. It returns nil if the badge names a reason instead of the state,
 // because only the start of the state is known, and a state can be much older than its present reason.
-func badgeSince(r statusRow) *time.Time {
+func badgeSince(r statusWithMount) *time.Time {
 	if !strings.HasPrefix(badgeOf(r).Label, stateLabel(r.State)) {
 		return nil
 	}
@@ -97,7 +97,7 @@ func badgeSince(r statusRow) *time.Time {
 }
 
 // attemptsBeforeLockout returns the failed logins that remain before a lockout, or nil if that is unknown or the account is locked already.
-func attemptsBeforeLockout(r statusRow) *int {
+func attemptsBeforeLockout(r statusWithMount) *int {
 	if r.State == account.StateLocked || r.Reason == account.ReasonInactive {
 		return nil
 	}
@@ -106,7 +106,7 @@ func attemptsBeforeLockout(r statusRow) *int {
 
 // directoryViewOutdated reports whether the directory's data about the user is outdated: a login has worked since the data was read, and
 // the integration's state says that logins still work.
-func directoryViewOutdated(r statusRow, s statusDetails) bool {
+func directoryViewOutdated(r statusWithMount, s statusDetails) bool {
 	text, _ := s.DirectoryView["observed_time"].(string)
 	observed, err := time.Parse(time.RFC3339, text)
 	return err == nil && loginWorks(r) && r.LastSuccess != nil && r.LastSuccess.After(observed)

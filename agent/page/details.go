@@ -12,15 +12,15 @@ import (
 
 // statusDetails holds the status fields that only an integration's own page needs.
 type statusDetails struct {
-	HeldSince     *time.Time        `json:"held_since"`
-	ExcessModules *[]string         `json:"excess_modules"` // unneeded modules that the user can access; nil if not checked yet
-	Checklist     map[string]string `json:"checklist"`
-	DirectoryView map[string]any    `json:"directory_view"`
-	Usage         *usage            `json:"usage"`
-	Standby       json.RawMessage   `json:"standby"`
+	HeldSince     *time.Time           `json:"held_since"`
+	ExcessModules *[]string            `json:"excess_modules"` // unneeded modules that the user can access; nil if not checked yet
+	Checklist     map[string]string    `json:"checklist"`
+	DirectoryView map[string]any       `json:"directory_view"`
+	Usage         *credentialReadStats `json:"usage"`
+	Standby       json.RawMessage      `json:"standby"`
 }
 
-type usage struct {
+type credentialReadStats struct {
 	LastRead       *time.Time `json:"last_read_time"`
 	ReadCount24h   int        `json:"reads_24h"`
 	ReaderCount24h int        `json:"readers_24h"`
@@ -35,7 +35,7 @@ func parseStatusDetails(status *estate.Status) statusDetails {
 }
 
 // warnFrom returns the time at which the engine starts to warn of the expiry, or nil if that is unknown.
-func warnFrom(r statusRow, expiry *time.Time) *time.Time {
+func warnFrom(r statusWithMount, expiry *time.Time) *time.Time {
 	if expiry == nil || r.Rules.ExpiryWarningSeconds == nil || *r.Rules.ExpiryWarningSeconds <= 0 {
 		return nil
 	}
@@ -55,8 +55,8 @@ type fact struct {
 	Command command
 }
 
-// directoryFacts returns the directory's data about the user in a fixed order, followed by any fields added by a newer engine.
-func (s statusDetails) directoryFacts(now time.Time) []fact {
+// userLookupFacts returns the directory's data about the user in a fixed order, followed by any fields added by a newer engine.
+func (s statusDetails) userLookupFacts(now time.Time) []fact {
 	order := []string{
 		"observed_time", "found", "active", "locked", "lock_reason", "locked_since", "expired", "must_change", "cannot_expire",
 		"password_set_time", "login_attempts", "roles",
@@ -70,14 +70,14 @@ func (s statusDetails) directoryFacts(now time.Time) []fact {
 	var facts []fact
 	for _, name := range order {
 		if value, known := s.DirectoryView[name]; known {
-			facts = append(facts, directoryFact(name, value, now))
+			facts = append(facts, userLookupFact(name, value, now))
 		}
 	}
 	return facts
 }
 
-// directoryFact formats one field of the directory's data about the user, and highlights a value that indicates a problem.
-func directoryFact(name string, value any, now time.Time) fact {
+// userLookupFact formats one field of the directory's data about the user, and highlights a value that indicates a problem.
+func userLookupFact(name string, value any, now time.Time) fact {
 	f := fact{Term: humanize(strings.TrimSuffix(name, "_time"))}
 	switch v := value.(type) {
 	case bool:

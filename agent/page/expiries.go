@@ -9,21 +9,21 @@ import (
 
 // expiryHistogram is a histogram of password expiries by week.
 type expiryHistogram struct {
-	Weeks                         []expiryWeekBar
-	Past                          int // passwords that have expired
-	Later                         int // passwords that expire after the last week
-	NoDate                        int
-	Unenforced                    int    // passwords that Oracle does not expire
-	EndDateText, SortByExpiryLink string // the histogram's end date, and a link to the list sorted by expiry
+	Weeks                          []expiryWeekBar
+	Past                           int // passwords that have expired
+	Later                          int // passwords that expire after the last week
+	NoDate                         int
+	Unenforced                     int    // passwords that Oracle does not expire
+	RangeEndText, SortByExpiryLink string // the histogram's end date, and a link to the list sorted by expiry
 }
 
 // expiryWeekBar is one bar of the histogram.
 type expiryWeekBar struct {
-	From    moment
-	Label   string // the first day; set only for some weeks, so that labels do not overlap
-	Count   int
-	Height  int // in percent of the tallest bar
-	Soonest bool
+	From        moment
+	Label       string // the first day; set only for some weeks, so that labels do not overlap
+	Count       int
+	Height      int // in percent of the tallest bar
+	IsFirstWeek bool
 }
 
 const (
@@ -33,7 +33,7 @@ const (
 )
 
 // expiryHistogramOf returns the histogram, or nil if it would have no bar.
-func expiryHistogramOf(all []statusRow, q query, now time.Time) *expiryHistogram {
+func expiryHistogramOf(all []statusWithMount, q query, now time.Time) *expiryHistogram {
 	h := expiryHistogram{
 		Weeks:            make([]expiryWeekBar, weeksAhead),
 		SortByExpiryLink: query{Sort: byExpiry, Page: 1, Size: q.Size, Refresh: q.Refresh}.listLink(),
@@ -72,8 +72,8 @@ func expiryHistogramOf(all []statusRow, q query, now time.Time) *expiryHistogram
 			w.Height = max(4, 100*w.Count/highest)
 		}
 	}
-	h.Weeks[0].Soonest = true
-	h.EndDateText = now.Add(weeksAhead * aWeek).UTC().Format("2 Jan 2006")
+	h.Weeks[0].IsFirstWeek = true
+	h.RangeEndText = now.Add(weeksAhead * aWeek).UTC().Format("2 Jan 2006")
 	return &h
 }
 

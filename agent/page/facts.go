@@ -17,7 +17,7 @@ func newPanel(title string, facts ...fact) factPanel {
 }
 
 // credentialFacts returns the panel of the password or the client secret.
-func credentialFacts(r statusRow, now time.Time) factPanel {
+func credentialFacts(r statusWithMount, now time.Time) factPanel {
 	if r.HasClientSecret() {
 		return secretFacts(r, now)
 	}
@@ -35,7 +35,7 @@ func credentialFacts(r statusRow, now time.Time) factPanel {
 		expires.Note = "Oracle does not expire this password."
 	}
 	if e.At.Known {
-		expires.Text = account.OrEarlier(r.PasswordSetSource == account.DateAssumed)
+		expires.Text = account.OrEarlierSuffix(r.PasswordSetSource == account.DateAssumed)
 	}
 
 	version := ""
@@ -52,7 +52,7 @@ func credentialFacts(r statusRow, now time.Time) factPanel {
 }
 
 // secretFacts returns the Client secret panel.
-func secretFacts(r statusRow, now time.Time) factPanel {
+func secretFacts(r statusWithMount, now time.Time) factPanel {
 	e := secretExpiryOf(r, now)
 	limit := fact{Term: "Maximum age", At: e.At, Tone: e.Tone, Note: "Oracle does not expire this secret."}
 	if !e.At.Known {
@@ -92,7 +92,7 @@ func passwordDateSourceText(source string) string {
 	return source
 }
 
-func checkFacts(r statusRow, now time.Time) factPanel {
+func checkFacts(r statusWithMount, now time.Time) factPanel {
 	next := fact{Term: "Next check", At: momentOf(r.NextCheck, now)}
 	if !next.At.Known {
 		next.Text = "none is scheduled"
@@ -115,7 +115,7 @@ func checkFacts(r statusRow, now time.Time) factPanel {
 }
 
 // guardFacts returns the panel of the lockout guard.
-func guardFacts(r statusRow, s statusDetails, now time.Time) factPanel {
+func guardFacts(r statusWithMount, s statusDetails, now time.Time) factPanel {
 	var facts []fact
 	if g := guardOf(r, now); g.Label == holdLabel {
 		facts = []fact{
@@ -152,13 +152,13 @@ func toneOfCount(n int) tone {
 }
 
 // rotationFacts returns the Rotation panel.
-func rotationFacts(r statusRow, now time.Time) factPanel {
+func rotationFacts(r statusWithMount, now time.Time) factPanel {
 	directory := fact{Term: "Directory", Text: r.Directory, Code: true}
 	if r.Access == account.AccessToken && r.RotationError == "" && !isRotationUnderWay(r) {
 		return newPanel("Rotation", fact{Term: "Next rotation", Text: "none: there is no password"}, directory)
 	}
 
-	rotation := rotationOf(r, now)
+	rotation := rotationSummaryOf(r, now)
 	next := fact{Term: "Next rotation", At: rotation.Next}
 	if !rotation.Next.Known {
 		next.Text = "none is scheduled"
@@ -167,7 +167,7 @@ func rotationFacts(r statusRow, now time.Time) factPanel {
 	if r.RotationOff() {
 		next.Text = "not rotating yet"
 		next.Note = "Once applications read the password from this engine, run:"
-		next.Command = command{Line: r.commandBuilder().Patch("integrations/"+r.Name, "auto_rotate=true"), NoHighlight: true}
+		next.Command = command{Line: r.commandBuilder().Patch("integrations/"+r.Name, "auto_rotate=true"), IsSecondary: true}
 	}
 
 	phase := fact{Term: "Now", Text: phaseText(r.RotationPhase)}
@@ -185,7 +185,7 @@ func rotationFacts(r statusRow, now time.Time) factPanel {
 }
 
 // tokenFacts returns the Token panel, which is empty if the integration has neither a signer nor a client secret.
-func tokenFacts(r statusRow, now time.Time) factPanel {
+func tokenFacts(r statusWithMount, now time.Time) factPanel {
 	if r.Token == nil {
 		return factPanel{}
 	}
@@ -214,7 +214,7 @@ func tokenFacts(r statusRow, now time.Time) factPanel {
 
 // usageFacts returns the Use panel, which counts the reads of the credential. The panel is empty for a client secret with no recorded read,
 // because an older engine does not count reads of client secrets, so a count of zero could be wrong.
-func usageFacts(r statusRow, s statusDetails, now time.Time) factPanel {
+func usageFacts(r statusWithMount, s statusDetails, now time.Time) factPanel {
 	if s.Usage == nil || (r.HasClientSecret() && s.Usage.LastRead == nil) {
 		return factPanel{}
 	}

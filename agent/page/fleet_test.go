@@ -51,7 +51,7 @@ func TestEveryReasonIsGroupedByPod(t *testing.T) {
 			t.Fatalf("%s: got %d problems, want 1", reason, len(problems))
 		}
 		wantText(t, problems[0], "12 integrations on test.example", "Treasury")
-		if _, ofPod := (estate.Causes{}).PodAdvice(reason, make([]estate.Symptom, 2)); !ofPod {
+		if _, ofPod := (estate.CausesByIntegration{}).PodAdvice(reason, make([]estate.Symptom, 2)); !ofPod {
 			wantText(t, problems[0], "For u0")
 		}
 		wantText(t, f.follow(t, problems[0]), "of 12 that match")
@@ -118,7 +118,7 @@ func TestDisabledEntriesAreNotBlamedOnOracle(t *testing.T) {
 }
 
 func TestHistoryShowsResultsAccountsAndRoles(t *testing.T) {
-	events, err := estate.ReadHistory("m", "gl", []byte(`{"events":[
+	events, err := estate.ParseHistory("m", "gl", []byte(`{"events":[
 		{"seq":2,"kind":"rotation","from_state":"ok","to_state":"ok","result":"failed","account":"GL_B"},
 		{"seq":1,"kind":"roles","from_state":"ok","to_state":"ok","roles_added":["A","B"],"roles_removed":["C"]}]}`))
 	if err != nil {

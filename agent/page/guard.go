@@ -23,7 +23,7 @@ const (
 )
 
 // guardRank returns the lockout guard's state as a sort key.
-func guardRank(r statusRow, now time.Time) int {
+func guardRank(r statusWithMount, now time.Time) int {
 	switch {
 	case r.Held && r.HeldUntil == nil:
 		return guardHeldUntilRelease
@@ -39,7 +39,7 @@ func guardRank(r statusRow, now time.Time) int {
 // problem and not its cause.
 const holdLabel = "the engine waits"
 
-func guardOf(r statusRow, now time.Time) guard {
+func guardOf(r statusWithMount, now time.Time) guard {
 	counts := failureCounts(r)
 	g := guard{FailedLoginsText: strings.Join(counts, ", "), Tone: toneQuiet}
 	switch guardRank(r, now) {
@@ -55,7 +55,7 @@ func guardOf(r statusRow, now time.Time) guard {
 	return g
 }
 
-func failureCounts(r statusRow) []string {
+func failureCounts(r statusWithMount) []string {
 	var parts []string
 	if r.RefusedLogins > 0 {
 		parts = append(parts, count(r.RefusedLogins, "failed login", "failed logins"))

@@ -125,7 +125,7 @@ func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 	v.nameOnlyPodOnce(all)
 
 	// If the mounts were read and are empty, the page shows how to add the first integration.
-	v.ShowGettingStarted = len(all) == 0 && len(s.Mounts) > 0 && len(v.UnreadableMounts) == 0 && s.AllMountsRead()
+	v.ShowGettingStarted = len(all) == 0 && len(s.Mounts) > 0 && len(v.UnreadableMounts) == 0 && s.AllMountsEverRead()
 
 	// The expiry histogram and the migration summary cover all integrations. A filtered page omits them, because they would appear
 	// between the search form and its results.
@@ -136,9 +136,9 @@ func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 
 	// The headline gives the all-clear only if neither the mounts nor the notifications have a problem, and no deadline is near.
 	v.Headline, v.Subline = headline(s, all, countRows(all, needsAttention), troubledSigners, troubledDirectories)
-	v.Headline = strings.TrimSpace(v.Headline + " " + v.Notifications.headline())
+	v.Headline = strings.TrimSpace(v.Headline + " " + v.Notifications.failureHeadline())
 	if v.Headline == "" {
-		v.Headline = allClear(all)
+		v.Headline = allClearHeadline(all)
 		if next := nextDeadline(v.Deadlines); next.Urgent() {
 			v.Headline = next.Headline
 		}
@@ -153,8 +153,8 @@ func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 
 // nameOnlyPodOnce sets v.OnlyPodHost if all integrations are on the same pod, and clears that host in v's rows, so that the page names it
 // only once.
-func (v *indexView) nameOnlyPodOnce(all []statusRow) {
-	if len(all) == 0 || slices.ContainsFunc(all, func(r statusRow) bool { return r.ServerURL != all[0].ServerURL }) {
+func (v *indexView) nameOnlyPodOnce(all []statusWithMount) {
+	if len(all) == 0 || slices.ContainsFunc(all, func(r statusWithMount) bool { return r.ServerURL != all[0].ServerURL }) {
 		return
 	}
 
@@ -181,7 +181,7 @@ func (v *indexView) nameOnlyPodOnce(all []statusRow) {
 }
 
 // headline returns the page's heading, or "" if the mounts have no problem. If there are no integrations to show, it also returns a hint.
-func headline(s estate.Snapshot, all []statusRow, affected, signers, directories int) (first, then string) {
+func headline(s estate.Snapshot, all []statusWithMount, affected, signers, directories int) (first, then string) {
 	down := 0
 	for _, m := range s.Mounts {
 		if !m.Up && m.ReadFault != "" {
@@ -194,7 +194,7 @@ func headline(s estate.Snapshot, all []statusRow, affected, signers, directories
 		return "No mount is configured.", "Add the mounts of the engine under mounts in the agent's configuration, and reload it."
 	case len(all) == 0 && down > 0:
 		return "No mount can be read.", "The reasons are shown below."
-	case len(all) == 0 && !s.AllMountsRead():
+	case len(all) == 0 && !s.AllMountsEverRead():
 		return "The agent is reading the integrations.", "Reload this page in a moment."
 	case len(all) == 0:
 		return "There are no integrations yet.", "This page shows an integration as soon as it is written to the engine."
@@ -220,10 +220,10 @@ func headline(s estate.Snapshot, all []statusRow, affected, signers, directories
 	return first, ""
 }
 
-// allClear returns the heading of a page without problems.
-func allClear(all []statusRow) string {
+// allClearHeadline returns the heading of a page without problems.
+func allClearHeadline(all []statusWithMount) string {
 	switch {
-	case countRows(all, func(r statusRow) bool { return !r.OK() || r.State == account.StatePaused }) > 0:
+	case countRows(all, func(r statusWithMount) bool { return !r.OK() || r.State == account.StatePaused }) > 0:
 		return "No integration has a problem."
 	case len(all) == 1:
 		return "The only integration is OK."
@@ -232,7 +232,7 @@ func allClear(all []statusRow) string {
 }
 
 // countRows returns the number of rows for which match returns true.
-func countRows(all []statusRow, match func(statusRow) bool) int {
+func countRows(all []statusWithMount, match func(statusWithMount) bool) int {
 	n := 0
 	for _, r := range all {
 		if match(r) {
@@ -244,8 +244,8 @@ func countRows(all []statusRow, match func(statusRow) bool) int {
 
 // assumedExpiryText returns a sentence that counts the passwords that were stored without a date, and so may expire earlier than the page
 // shows. It returns "" if there are none.
-func assumedExpiryText(all []statusRow, now time.Time) string {
-	n := countRows(all, func(r statusRow) bool {
+func assumedExpiryText(all []statusWithMount, now time.Time) string {
+	n := countRows(all, func(r statusWithMount) bool {
 		return r.ExpiryFromAssumedAge(now) && !r.PasswordEndedBeforeExpiry(now) && !r.ExpiresByPolicyOnly()
 	})
 	if n == 0 {
@@ -255,8 +255,8 @@ func assumedExpiryText(all []statusRow, now time.Time) string {
 }
 
 // nextExpiry returns the integration whose password expires next, or nil if no expiry is in the future.
-func nextExpiry(all []statusRow, now time.Time) *integrationLine {
-	var next *statusRow
+func nextExpiry(all []statusWithMount, now time.Time) *integrationLine {
+	var next *statusWithMount
 	for i, r := range all {
 		if end := effectivePasswordExpiry(r, now); end != nil && now.Before(*end) && !r.ExpiresByPolicyOnly() && (next == nil || end.Before(*next.Expiry)) {
 			next = &all[i]

@@ -23,8 +23,8 @@ type integrationView struct {
 	Mount             mountLine
 	Account           accountCard
 	Standby           *accountCard
-	LifetimeChart     *chart
-	ChecksChart       *chart
+	LifetimeChart     *timelineChart
+	ChecksChart       *timelineChart
 	MigrationAdvice   *migrationAdvice // nil if the engine does not support tokens
 	Facts             []factPanel
 	LastRolesChange   fact // zero if no change of the user's roles is known
@@ -57,7 +57,7 @@ type eventLine struct {
 }
 
 // integrationOf returns the view of an integration's own page.
-func integrationOf(r statusRow, history historyResult, now time.Time, f frame) integrationView {
+func integrationOf(r statusWithMount, history historyResult, now time.Time, f frame) integrationView {
 	s := parseStatusDetails(r.Status)
 	v := integrationView{
 		Frame:         f,
@@ -86,7 +86,7 @@ func integrationOf(r statusRow, history historyResult, now time.Time, f frame) i
 	if r.Access != "" {
 		step := migrationAdviceOf(r, now, len(r.Usage.Readers))
 		repairComesFirst := r.RepairCommand != "" || needsAttention(r)
-		step.Action.NoHighlight = step.Action.NoHighlight || repairComesFirst
+		step.Action.IsSecondary = step.Action.IsSecondary || repairComesFirst
 		if step.aboutToken() && r.Token.Reason == r.Reason {
 			step.diagnosis = diagnosis{Message: "The cause and its repair are at the top of this page."}
 		}
@@ -103,7 +103,7 @@ func integrationOf(r statusRow, history historyResult, now time.Time, f frame) i
 		v.Standby = standbyOf(r, s, now)
 	}
 	if v.MigrationAdvice != nil && v.Standby != nil && v.Standby.Action.Line != "" {
-		v.MigrationAdvice.Action.NoHighlight = true // the command that repairs the standby account must be run before the migration's
+		v.MigrationAdvice.Action.IsSecondary = true // the command that repairs the standby account must be run before the migration's
 	}
 
 	v.Frame.Title = r.Name + ": " + v.Line.Badge.Label
@@ -137,18 +137,18 @@ func (v integrationView) OldestEvent() eventLine {
 }
 
 // standbyOf returns the view of a pair's standby account, or nil if its status cannot be parsed.
-func standbyOf(r statusRow, s statusDetails, now time.Time) *accountCard {
-	status, err := estate.ReadStatus(r.mount.Path, r.Name, s.Standby)
+func standbyOf(r statusWithMount, s statusDetails, now time.Time) *accountCard {
+	status, err := estate.ParseStatus(r.mount.Path, r.Name, s.Standby)
 	if err != nil {
 		return nil
 	}
 
 	status.ServerURL = cmp.Or(status.ServerURL, r.ServerURL)
 	status.SelectedModules = r.SelectedModules
-	other := statusRow{Status: &status, mount: r.mount}
+	other := statusWithMount{Status: &status, mount: r.mount}
 	extra := parseStatusDetails(&status)
 	a := accountOf(other, extra, now)
-	a.Action.NoHighlight = r.RepairCommand != ""
+	a.Action.IsSecondary = r.RepairCommand != ""
 	a.StandbyFacts = slices.Concat(credentialFacts(other, now).Facts, checkFacts(other, now).Facts, guardFacts(other, extra, now).Facts)
 	return &a
 }

@@ -50,7 +50,7 @@ func stateBadge(state account.State, severity account.Severity) badge {
 }
 
 // badgeOf returns the badge of an integration. It names the state, unless the state's name would mislead.
-func badgeOf(r statusRow) badge {
+func badgeOf(r statusWithMount) badge {
 	m := stateBadge(r.State, severityOf(r))
 	if label := stateLabelOverride(r.Reason); label != "" {
 		m.Label = label

@@ -11,9 +11,9 @@ import (
 
 func TestEveryStateHasDistinctText(t *testing.T) {
 	seen := map[string]account.State{}
-	unknown := verdictText(statusRow{Status: &estate.Status{State: "of tomorrow"}})
+	unknown := verdictText(statusWithMount{Status: &estate.Status{State: "of tomorrow"}})
 	for _, s := range account.States() {
-		words := verdictText(statusRow{Status: &estate.Status{State: s, Severity: account.SeverityOK}})
+		words := verdictText(statusWithMount{Status: &estate.Status{State: s, Severity: account.SeverityOK}})
 		if other, same := seen[words]; same || words == "" || words == unknown {
 			t.Errorf("%s is %q, as %s", s, words, other)
 		}
@@ -101,14 +101,14 @@ func TestDaysUntilExpiryUseCurrentTime(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			at := now.Add(tt.away)
-			got := expiryOf(statusRow{Status: &estate.Status{Expiry: &at, ExpiryDays: &stale}}, now)
+			got := expiryOf(statusWithMount{Status: &estate.Status{Expiry: &at, ExpiryDays: &stale}}, now)
 			if got.Days != tt.days || got.Label != tt.word || got.Tone != tt.tone {
 				t.Errorf("got %d days, %q, %s", got.Days, got.Label, got.Tone)
 			}
 		})
 	}
 
-	if got := expiryOf(statusRow{Status: &estate.Status{}}, now); got.At.Known || got.Label != "date unknown" {
+	if got := expiryOf(statusWithMount{Status: &estate.Status{}}, now); got.At.Known || got.Label != "date unknown" {
 		t.Errorf("no date is %+v", got)
 	}
 }
@@ -137,7 +137,7 @@ func TestGuardOf(t *testing.T) {
 		"hold over, no failures": {estate.Status{Held: true, HeldUntil: &past}, "", "", toneQuiet},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got := guardOf(statusRow{Status: &tt.status}, now)
+			got := guardOf(statusWithMount{Status: &tt.status}, now)
 			if got.Label != tt.word || got.FailedLoginsText != tt.detail || got.Tone != tt.tone {
 				t.Errorf("it %q, %q, %s", got.Label, got.FailedLoginsText, got.Tone)
 			}
@@ -162,7 +162,7 @@ func TestBadgeOfProblemDoesNotSayOK(t *testing.T) {
 		if reason == "of_tomorrow" {
 			state, severity = account.StateOK, account.SeverityWarning
 		}
-		badge := badgeOf(statusRow{Status: &estate.Status{State: state, Severity: severity, Reason: reason}})
+		badge := badgeOf(statusWithMount{Status: &estate.Status{State: state, Severity: severity, Reason: reason}})
 		if severity != account.SeverityOK && strings.Contains(badge.Label, "OK") || strings.ContainsAny(badge.Label, ",_") {
 			t.Errorf("%s has the badge %q", reason, badge.Label)
 		}

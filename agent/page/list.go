@@ -12,7 +12,7 @@ import (
 type integrationList struct {
 	Lines                         []integrationLine
 	ShowsMigrationSteps           bool // show the columns for the migration to tokens
-	Headings                      []heading
+	Headings                      []columnHeader
 	SearchText                    string
 	StateOptions                  []option
 	SeverityOptions               []option
@@ -23,7 +23,7 @@ type integrationList struct {
 	Sort                          string
 	Refresh                       bool
 	Filtered                      bool
-	HasDropdownFilter             bool // a drop-down filter is set, so the filter menus, collapsed on a phone, start expanded
+	IsDropdownFilterSet           bool // a drop-down filter is set, so the filter menus, collapsed on a phone, start expanded
 	UnfilteredLink                string
 	SortByUrgencyLink             string // a link that sorts by urgency; empty if the list is already sorted that way
 	FirstRowNumber, LastRowNumber string
@@ -39,22 +39,22 @@ type option struct {
 	Chosen       bool
 }
 
-type heading struct {
+type columnHeader struct {
 	Label         string
-	Link          string // empty if the column is not sortable
+	SortLink      string // empty if the column is not sortable
 	SortDirection string // the aria-sort value; empty unless the list is sorted by this column
 }
 
 // pageLink is an entry in the pager. The current page has no Link, and the zero value is shown as an ellipsis.
 type pageLink struct {
-	Number string
-	Link   string
-	Here   bool
+	Number    string
+	Link      string
+	IsCurrent bool
 }
 
 // integrationListOf returns the view of the list: the page of integrations that q selects, with its filters and its links to other pages.
-func integrationListOf(s estate.Snapshot, all []statusRow, q query, now time.Time) integrationList {
-	chosen := selectResultPage(all, q, now)
+func integrationListOf(s estate.Snapshot, all []statusWithMount, q query, now time.Time) integrationList {
+	chosen := selectStatusListPage(all, q, now)
 	l := integrationList{
 		ShowsMigrationSteps: q.MigrationStep != "",
 		Headings:            headings(q),
@@ -63,7 +63,7 @@ func integrationListOf(s estate.Snapshot, all []statusRow, q query, now time.Tim
 		Sort:                q.sortText(),
 		Refresh:             q.Refresh,
 		Filtered:            q.filtered(),
-		HasDropdownFilter:   q.hasDropdownFilter(),
+		IsDropdownFilterSet: q.isDropdownFilterSet(),
 		UnfilteredLink:      q.withoutFilters().topOfPageLink(),
 		MatchCount:          formatInt(chosen.matchCount),
 		UnfilteredCount:     formatInt(len(all)),
@@ -120,8 +120,8 @@ func pageLinks(q query, here, pages int) []pageLink {
 			links = append(links, pageLink{})
 		}
 
-		link := pageLink{Number: formatInt(n), Here: n == here}
-		if !link.Here {
+		link := pageLink{Number: formatInt(n), IsCurrent: n == here}
+		if !link.IsCurrent {
 			link.Link = q.withPage(n).listLink()
 		}
 
@@ -136,10 +136,10 @@ func pageLinks(q query, here, pages int) []pageLink {
 const maxReadersPerRow = 3
 
 // headings returns the headings of the list, each with a link that sorts by its column.
-func headings(q query) []heading {
+func headings(q query) []columnHeader {
 	type named struct {
 		word string
-		by   column
+		by   sortColumn
 	}
 
 	all := []named{
@@ -157,12 +157,12 @@ func headings(q query) []heading {
 		all = append(all[:3:3], named{"Access", ""}, named{"Password read by", ""}, named{"Next step", ""})
 	}
 
-	var heads []heading
+	var heads []columnHeader
 	for _, h := range all {
-		head := heading{Label: h.word}
+		head := columnHeader{Label: h.word}
 		sortable := h.by != ""
 		if sortable {
-			head.Link = q.withSortToggled(h.by).listLink()
+			head.SortLink = q.withSortToggled(h.by).listLink()
 		}
 
 		switch {
@@ -220,15 +220,15 @@ func mountOptions(s estate.Snapshot, q query) []option {
 }
 
 // stepOptions returns the options of the step filter, or nil if no engine supports tokens.
-func stepOptions(all []statusRow, q query) []option {
-	if q.MigrationStep == "" && !slices.ContainsFunc(all, func(r statusRow) bool { return r.Access != "" }) {
+func stepOptions(all []statusWithMount, q query) []option {
+	if q.MigrationStep == "" && !slices.ContainsFunc(all, func(r statusWithMount) bool { return r.Access != "" }) {
 		return nil
 	}
 	options := []option{
 		{Label: "any", Chosen: q.MigrationStep == ""},
 		{Value: stepUnfinished, Label: "not finished", Chosen: q.MigrationStep == stepUnfinished},
 	}
-	for _, s := range steps() {
+	for _, s := range displayedMigrationSteps() {
 		if s != estate.StepUnknown {
 			options = append(options, option{Value: string(s), Label: stepLabel(s), Chosen: q.MigrationStep == string(s)})
 		}
@@ -242,7 +242,7 @@ func sizeLinks(q query) []pageLink {
 	for _, n := range pageSizes() {
 		resized := q.withPage(1)
 		resized.Size = n
-		links = append(links, pageLink{Number: formatInt(n), Link: resized.listLink(), Here: n == q.Size})
+		links = append(links, pageLink{Number: formatInt(n), Link: resized.listLink(), IsCurrent: n == q.Size})
 	}
 	return links
 }

@@ -15,16 +15,16 @@ type integrationLine struct {
 	Username, Host     string
 	Owner, Description string
 	RolesChanged       bool
-	Expiry             expiry
+	Expiry             expiryCell
 	LastCheck          moment
 	CheckOverdue       bool // the next check is late
 	Guard              guard
-	Rotation           rotationView
+	Rotation           rotationSummary
 	StaleDataText      string          // the age of the data, if the mount cannot be read
 	Step               migrationAdvice // set only if the list shows migration steps
 }
 
-type rotationView struct {
+type rotationSummary struct {
 	Label string
 	Next  moment
 	Tone  tone
@@ -33,7 +33,7 @@ type rotationView struct {
 // overdueAfter is the delay after which a check counts as late rather than in progress.
 const overdueAfter = 10 * time.Minute
 
-func integrationLineOf(r statusRow, now time.Time) integrationLine {
+func integrationLineOf(r statusWithMount, now time.Time) integrationLine {
 	return integrationLine{
 		Badge:         badgeOf(r),
 		Name:          r.Name,
@@ -48,13 +48,13 @@ func integrationLineOf(r statusRow, now time.Time) integrationLine {
 		LastCheck:     momentOf(r.LastCheck, now),
 		CheckOverdue:  r.NextCheck != nil && now.Sub(*r.NextCheck) > overdueAfter,
 		Guard:         guardOf(r, now),
-		Rotation:      rotationOf(r, now),
+		Rotation:      rotationSummaryOf(r, now),
 		StaleDataText: staleDataText(r, now),
 	}
 }
 
 // staleDataText describes the age of the data if the mount cannot be read, and otherwise returns "".
-func staleDataText(r statusRow, now time.Time) string {
+func staleDataText(r statusWithMount, now time.Time) string {
 	if r.mount.Up {
 		return ""
 	}
@@ -62,12 +62,12 @@ func staleDataText(r statusRow, now time.Time) string {
 }
 
 // isRotationUnderWay reports whether a rotation has begun and not ended.
-func isRotationUnderWay(r statusRow) bool {
+func isRotationUnderWay(r statusWithMount) bool {
 	return r.RotationPhase != "" && r.RotationPhase != account.PhaseIdle
 }
 
-func rotationOf(r statusRow, now time.Time) rotationView {
-	t := rotationView{Label: "not scheduled", Tone: toneQuiet, Next: momentOf(r.NextRotation, now)}
+func rotationSummaryOf(r statusWithMount, now time.Time) rotationSummary {
+	t := rotationSummary{Label: "not scheduled", Tone: toneQuiet, Next: momentOf(r.NextRotation, now)}
 	switch {
 	case r.RotationPhase == account.PhaseUnresolved:
 		t.Label = "unresolved"

@@ -15,13 +15,13 @@ type diagnosis struct {
 }
 
 func diagnosisOf(message, action string, warnings []string) diagnosis {
-	return diagnosis{Message: message, Action: command{Line: action}, Warnings: wording.WarningsForAgent(warnings)}
+	return diagnosis{Message: message, Action: command{Line: action}, Warnings: wording.WarningsForAgentUsers(warnings)}
 }
 
 // command is a shell line that the reader can copy.
 type command struct {
 	Line        string // empty if there is none
-	NoHighlight bool   // turns off the highlight, because another step comes first
+	IsSecondary bool   // turns off the highlight, because another step comes first
 }
 
 // messagePart is a part of an engine message: text, a time or a command.

@@ -49,8 +49,8 @@ func notificationsOf(n *estate.NotifierStatus, now time.Time) notifications {
 	return v
 }
 
-// headline returns a sentence for the page's heading, or "" if notifications work.
-func (n notifications) headline() string {
+// failureHeadline returns a sentence for the page's heading, or "" if notifications work.
+func (n notifications) failureHeadline() string {
 	switch {
 	case len(n.Failing) > 0:
 		return count(len(n.Failing), "receiver is failing.", "receivers are failing.")
@@ -60,16 +60,16 @@ func (n notifications) headline() string {
 	return ""
 }
 
-// receiversOf returns the names of the receivers that are told of an integration's problems. A name is followed by a note if the receiver
+// receiverLabelsOf returns the names of the receivers that are told of an integration's problems. A name is followed by a note if the receiver
 // is failing, or gets only critical problems.
-func receiversOf(n *estate.NotifierStatus, s estate.Status) (names []string) {
+func receiverLabelsOf(n *estate.NotifierStatus, s estate.Status) (names []string) {
 	if n == nil {
 		return nil
 	}
 
 	for _, r := range n.Receivers {
 		switch {
-		case !r.HearsOf(s):
+		case !r.IsNotifiedOf(s):
 		case r.Failing():
 			names = append(names, r.Name+" (failing)")
 		case r.MinSeverity == account.SeverityCritical:

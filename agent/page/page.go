@@ -100,7 +100,7 @@ func (p *pages) buildIndex(r *http.Request) (indexView, bool) {
 
 func (p *pages) integration(w http.ResponseWriter, r *http.Request) {
 	snapshot := p.source.Snapshot()
-	found, known := find(snapshot, r.PathValue("path"))
+	found, known := findIntegrationRow(snapshot, r.PathValue("path"))
 	if !known {
 		p.notFound(w, r)
 		return
@@ -115,7 +115,7 @@ func (p *pages) integration(w http.ResponseWriter, r *http.Request) {
 	}
 
 	view := integrationOf(found, historyResult{events: events, fault: err}, p.now(), p.frame(r, readQuery(r.URL.Query()).Refresh))
-	view.Receivers = receiversOf(snapshot.Notifications, *found.Status)
+	view.Receivers = receiverLabelsOf(snapshot.Notifications, *found.Status)
 	p.render(w, r, http.StatusOK, "integration", view)
 }
 

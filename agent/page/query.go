@@ -25,25 +25,25 @@ const (
 	refreshOn = "on"
 )
 
-// column is a sort order of the list.
-type column string
+// sortColumn is a sort order of the list.
+type sortColumn string
 
 const (
-	byUrgency   column = "" // by severity, then by expiry
-	byState     column = "state"
-	byName      column = "name"
-	byAccount   column = "account"
-	byExpiry    column = "expiry"
-	byLastCheck column = "last_check"
-	byNextCheck column = "next_check"
-	byGuard     column = "guard"
-	byRotation  column = "rotation"
+	byUrgency   sortColumn = "" // by severity, then by expiry
+	byState     sortColumn = "state"
+	byName      sortColumn = "name"
+	byAccount   sortColumn = "account"
+	byExpiry    sortColumn = "expiry"
+	byLastCheck sortColumn = "last_check"
+	byNextCheck sortColumn = "next_check"
+	byGuard     sortColumn = "guard"
+	byRotation  sortColumn = "rotation"
 
 	descendingTag = "-" // a prefix that reverses the order
 )
 
-func columns() []column {
-	return []column{byUrgency, byState, byName, byAccount, byExpiry, byLastCheck, byNextCheck, byGuard, byRotation}
+func sortColumns() []sortColumn {
+	return []sortColumn{byUrgency, byState, byName, byAccount, byExpiry, byLastCheck, byNextCheck, byGuard, byRotation}
 }
 
 // severityAttention is the filter value that selects all integrations that need attention.
@@ -67,7 +67,7 @@ type query struct {
 	Severity      string // an account.Severity or severityAttention
 	Mount         string
 	MigrationStep string // an estate.MigrationStep or stepUnfinished; if set, the list shows migration steps
-	Sort          column
+	Sort          sortColumn
 	Descending    bool
 	Page          int // starts at 1
 	Size          int
@@ -90,13 +90,13 @@ func readQuery(values url.Values) query {
 		q.Severity = severity
 	}
 
-	if step := values.Get(keyStep); step == stepUnfinished || slices.Contains(steps(), estate.MigrationStep(step)) {
+	if step := values.Get(keyStep); step == stepUnfinished || slices.Contains(displayedMigrationSteps(), estate.MigrationStep(step)) {
 		q.MigrationStep = step
 	}
 
 	name, down := strings.CutPrefix(values.Get(keySort), descendingTag)
-	for _, known := range columns() {
-		if name != "" && column(name) == known {
+	for _, known := range sortColumns() {
+		if name != "" && sortColumn(name) == known {
 			q.Sort = known
 			q.Descending = down
 		}
@@ -162,7 +162,7 @@ func (q query) sortText() string {
 }
 
 // withSortToggled returns a query for the first page, sorted by the given column. If q already sorts by that column, the order is reversed.
-func (q query) withSortToggled(by column) query {
+func (q query) withSortToggled(by sortColumn) query {
 	q.Descending = q.Sort == by && !q.Descending
 	q.Sort = by
 	q.Page = 1
@@ -174,10 +174,10 @@ func (q query) withPage(page int) query {
 	return q
 }
 
-func (q query) filtered() bool { return q.SearchText != "" || q.hasDropdownFilter() }
+func (q query) filtered() bool { return q.SearchText != "" || q.isDropdownFilterSet() }
 
-// hasDropdownFilter reports whether q has a filter other than the search.
-func (q query) hasDropdownFilter() bool {
+// isDropdownFilterSet reports whether q has a filter other than the search.
+func (q query) isDropdownFilterSet() bool {
 	return q.State != "" || q.Severity != "" || q.Mount != "" || q.MigrationStep != ""
 }
 

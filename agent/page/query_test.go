@@ -47,7 +47,7 @@ func TestQueryLinkRoundTrips(t *testing.T) {
 			State:      rapid.SampledFrom([]string{"", "locked", "ok", "a state of tomorrow"}).Draw(t, "state"),
 			Severity:   rapid.SampledFrom([]string{"", severityAttention, "critical", "warning", "unknown", "ok"}).Draw(t, "severity"),
 			Mount:      rapid.SampledFrom([]string{"", "oracle-financials", "team b/oracle&financials"}).Draw(t, "mount"),
-			Sort:       rapid.SampledFrom(columns()).Draw(t, "sort"),
+			Sort:       rapid.SampledFrom(sortColumns()).Draw(t, "sort"),
 			Descending: rapid.Bool().Draw(t, "down"),
 			Page:       rapid.IntRange(1, 400).Draw(t, "page"),
 			Size:       rapid.SampledFrom(pageSizes()).Draw(t, "size"),

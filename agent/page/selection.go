@@ -11,32 +11,32 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
-// statusRow points to an integration and its mount in a snapshot. Neither may be modified.
-type statusRow struct {
+// statusWithMount points to an integration and its mount in a snapshot. Neither may be modified.
+type statusWithMount struct {
 	*estate.Status
 	mount *estate.Mount
 }
 
 // commandBuilder returns the builder of commands for the integration's mount.
-func (r statusRow) commandBuilder() shell.Mount { return shell.Mount(r.mount.Path) }
+func (r statusWithMount) commandBuilder() shell.Mount { return shell.Mount(r.mount.Path) }
 
-func rowsOf(s estate.Snapshot) []statusRow {
+func rowsOf(s estate.Snapshot) []statusWithMount {
 	n := 0
 	for i := range s.Mounts {
 		n += len(s.Mounts[i].Statuses)
 	}
 
-	rows := make([]statusRow, 0, n)
+	rows := make([]statusWithMount, 0, n)
 	for i := range s.Mounts {
 		for k := range s.Mounts[i].Statuses {
-			rows = append(rows, statusRow{Status: &s.Mounts[i].Statuses[k], mount: &s.Mounts[i]})
+			rows = append(rows, statusWithMount{Status: &s.Mounts[i].Statuses[k], mount: &s.Mounts[i]})
 		}
 	}
 	return rows
 }
 
-// find looks up an integration by "mount/name". Both parts may contain slashes.
-func find(s estate.Snapshot, path string) (statusRow, bool) {
+// findIntegrationRow looks up an integration by "mount/name". Both parts may contain slashes.
+func findIntegrationRow(s estate.Snapshot, path string) (statusWithMount, bool) {
 	for i := range s.Mounts {
 		name, under := strings.CutPrefix(path, s.Mounts[i].Path+"/")
 		if !under {
@@ -44,17 +44,17 @@ func find(s estate.Snapshot, path string) (statusRow, bool) {
 		}
 		for k := range s.Mounts[i].Statuses {
 			if s.Mounts[i].Statuses[k].Name == name {
-				return statusRow{Status: &s.Mounts[i].Statuses[k], mount: &s.Mounts[i]}, true
+				return statusWithMount{Status: &s.Mounts[i].Statuses[k], mount: &s.Mounts[i]}, true
 			}
 		}
 	}
 
-	return statusRow{}, false
+	return statusWithMount{}, false
 }
 
-// resultPage is one page of a query's results.
-type resultPage struct {
-	rows       []statusRow
+// statusListPage is one page of a query's results.
+type statusListPage struct {
+	rows       []statusWithMount
 	matchCount int // the number of matches on all pages
 	page       int // the requested page number, clamped to the last page
 	pageCount  int // at least 1
@@ -64,8 +64,8 @@ type resultPage struct {
 func (q query) words() []string { return strings.Fields(strings.ToLower(q.SearchText)) }
 
 // filter returns the rows that match q.
-func (q query) filter(all []statusRow, now time.Time) []statusRow {
-	var kept []statusRow
+func (q query) filter(all []statusWithMount, now time.Time) []statusWithMount {
+	var kept []statusWithMount
 	words := q.words()
 	for _, r := range all {
 		if q.matches(r, words, now) {
@@ -75,11 +75,11 @@ func (q query) filter(all []statusRow, now time.Time) []statusRow {
 	return kept
 }
 
-// selectResultPage filters and sorts the rows, and returns the requested page.
-func selectResultPage(all []statusRow, q query, now time.Time) resultPage {
+// selectStatusListPage filters and sorts the rows, and returns the requested page.
+func selectStatusListPage(all []statusWithMount, q query, now time.Time) statusListPage {
 	kept := q.filter(all, now)
 	size := cmp.Or(q.Size, defaultSize)
-	chosen := resultPage{matchCount: len(kept), pageCount: max(1, (len(kept)+size-1)/size)}
+	chosen := statusListPage{matchCount: len(kept), pageCount: max(1, (len(kept)+size-1)/size)}
 	chosen.page = min(max(q.Page, 1), chosen.pageCount)
 	first := (chosen.page - 1) * size
 	last := min(first+size, len(kept))
@@ -89,7 +89,7 @@ func selectResultPage(all []statusRow, q query, now time.Time) resultPage {
 }
 
 // matches reports whether r passes the filters and contains all search words.
-func (q query) matches(r statusRow, words []string, now time.Time) bool {
+func (q query) matches(r statusWithMount, words []string, now time.Time) bool {
 	switch {
 	case q.State != "" && string(r.State) != q.State:
 		return false
@@ -153,11 +153,11 @@ const (
 	keywordRoles       = "roles:changed"
 )
 
-func (r statusRow) hasKeyword(word string) bool {
+func (r statusWithMount) hasKeyword(word string) bool {
 	return (word == keywordRotationOff && r.RotationOff()) || (word == keywordRoles && r.RolesChange != nil)
 }
 
-func (q query) matchesMigrationStep(r statusRow, now time.Time) bool {
+func (q query) matchesMigrationStep(r statusWithMount, now time.Time) bool {
 	if q.MigrationStep == "" {
 		return true
 	}
@@ -166,7 +166,7 @@ func (q query) matchesMigrationStep(r statusRow, now time.Time) bool {
 }
 
 // needsAttention reports whether r's severity is critical or warning, or is unknown while no check is scheduled.
-func needsAttention(r statusRow) bool {
+func needsAttention(r statusWithMount) bool {
 	switch severityOf(r) {
 	case account.SeverityCritical, account.SeverityWarning:
 		return true
@@ -178,45 +178,45 @@ func needsAttention(r statusRow) bool {
 }
 
 // severityOf returns r's severity, or unknown if the agent does not recognize it.
-func severityOf(r statusRow) account.Severity { return estate.NormalizeSeverity(r.Severity) }
+func severityOf(r statusWithMount) account.Severity { return estate.NormalizeSeverity(r.Severity) }
 
 // rowComparator returns the comparison function for q. Ties are broken by urgency, mount and name, always in ascending order.
-func (q query) rowComparator(now time.Time) func(a, z statusRow) int {
+func (q query) rowComparator(now time.Time) func(a, z statusWithMount) int {
 	by := q.columnComparator(now)
-	return func(a, z statusRow) int {
-		return cmp.Or(by(a, z), urgency(a, z), strings.Compare(a.mount.Path, z.mount.Path), strings.Compare(a.Name, z.Name))
+	return func(a, z statusWithMount) int {
+		return cmp.Or(by(a, z), compareUrgency(a, z), strings.Compare(a.mount.Path, z.mount.Path), strings.Compare(a.Name, z.Name))
 	}
 }
 
 // columnComparator returns a function that compares rows by the sort column only.
-func (q query) columnComparator(now time.Time) func(a, z statusRow) int {
+func (q query) columnComparator(now time.Time) func(a, z statusWithMount) int {
 	switch q.Sort {
 	case byState:
-		return func(a, z statusRow) int { return q.negateIfDescending(stateRank(a.State) - stateRank(z.State)) }
+		return func(a, z statusWithMount) int { return q.negateIfDescending(stateRank(a.State) - stateRank(z.State)) }
 	case byName:
-		return func(a, z statusRow) int { return q.negateIfDescending(strings.Compare(a.Name, z.Name)) }
+		return func(a, z statusWithMount) int { return q.negateIfDescending(strings.Compare(a.Name, z.Name)) }
 	case byAccount:
-		return func(a, z statusRow) int {
+		return func(a, z statusWithMount) int {
 			return q.negateIfDescending(cmp.Or(strings.Compare(a.ServerURL, z.ServerURL), strings.Compare(a.Username, z.Username)))
 		}
 	case byExpiry:
-		return func(a, z statusRow) int {
+		return func(a, z statusWithMount) int {
 			return q.compareTimes(effectivePasswordExpiry(a, now), effectivePasswordExpiry(z, now))
 		}
 	case byLastCheck:
-		return func(a, z statusRow) int { return q.compareTimes(a.LastCheck, z.LastCheck) }
+		return func(a, z statusWithMount) int { return q.compareTimes(a.LastCheck, z.LastCheck) }
 	case byNextCheck:
-		return func(a, z statusRow) int { return q.compareTimes(a.NextCheck, z.NextCheck) }
+		return func(a, z statusWithMount) int { return q.compareTimes(a.NextCheck, z.NextCheck) }
 	case byGuard:
-		return func(a, z statusRow) int { return q.negateIfDescending(guardRank(a, now) - guardRank(z, now)) }
+		return func(a, z statusWithMount) int { return q.negateIfDescending(guardRank(a, now) - guardRank(z, now)) }
 	case byRotation:
-		return func(a, z statusRow) int {
+		return func(a, z statusWithMount) int {
 			return cmp.Or(q.negateIfDescending(rotationSortRank(a)-rotationSortRank(z)), q.compareTimes(a.NextRotation, z.NextRotation))
 		}
 	case byUrgency:
 	}
 
-	return urgency
+	return compareUrgency
 }
 
 // negateIfDescending negates the comparison result d if the order is descending.
@@ -235,9 +235,9 @@ func (q query) compareTimes(a, z *time.Time) int {
 	return q.negateIfDescending(a.Compare(*z))
 }
 
-// urgency compares rows so that the worst severity comes first. Within a severity, integrations that are disabled in Vault come last, and
+// compareUrgency compares rows so that the worst severity comes first. Within a severity, integrations that are disabled in Vault come last, and
 // the earliest expiry breaks ties.
-func urgency(a, z statusRow) int {
+func compareUrgency(a, z statusWithMount) int {
 	return cmp.Or(estate.CompareUrgency(a.Status, z.Status), estate.CompareTimes(a.Expiry, z.Expiry))
 }
 
@@ -245,7 +245,7 @@ func urgency(a, z statusRow) int {
 func stateRank(s account.State) int { return slices.Index(account.States(), s) }
 
 // rotationSortRank sorts rotations in progress first, then failed rotations, then all other rows.
-func rotationSortRank(r statusRow) int {
+func rotationSortRank(r statusWithMount) int {
 	switch {
 	case isRotationUnderWay(r):
 		return 0

@@ -14,7 +14,7 @@ import (
 )
 
 // rowNames returns the names of the rows, separated by spaces.
-func rowNames(rows []statusRow) string {
+func rowNames(rows []statusWithMount) string {
 	var names []string
 	for _, r := range rows {
 		names = append(names, r.Name)
@@ -28,10 +28,10 @@ func ago(d time.Duration) *time.Time {
 }
 
 // sampleRows returns rows that differ in every field that the list can filter or sort by.
-func sampleRows() []statusRow {
+func sampleRows() []statusWithMount {
 	a, b := &estate.Mount{Path: "a", Up: true}, &estate.Mount{Path: "b/c", Up: true}
 	two := 2
-	return []statusRow{
+	return []statusWithMount{
 		{
 			mount: b,
 			Status: &estate.Status{
@@ -115,7 +115,7 @@ func TestChooseFiltersAndSorts(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			tt.q.Size = 50
-			if got := rowNames(selectResultPage(sampleRows(), tt.q, now).rows); got != tt.want {
+			if got := rowNames(selectStatusListPage(sampleRows(), tt.q, now).rows); got != tt.want {
 				t.Errorf("got %q, not %q", got, tt.want)
 			}
 		})
@@ -123,9 +123,9 @@ func TestChooseFiltersAndSorts(t *testing.T) {
 }
 
 func TestEveryColumnHasDistinctOrder(t *testing.T) {
-	seen := map[string]column{}
-	for _, c := range columns() {
-		order := rowNames(selectResultPage(sampleRows(), query{Sort: c, Size: 50}, now).rows)
+	seen := map[string]sortColumn{}
+	for _, c := range sortColumns() {
+		order := rowNames(selectStatusListPage(sampleRows(), query{Sort: c, Size: 50}, now).rows)
 		if other, same := seen[order]; same {
 			t.Errorf("%q and %q give the same order", c, other)
 		}
@@ -134,14 +134,14 @@ func TestEveryColumnHasDistinctOrder(t *testing.T) {
 }
 
 func TestPagination(t *testing.T) {
-	var all []statusRow
+	var all []statusWithMount
 	m := &estate.Mount{Path: "m"}
 	for i := range 103 {
-		all = append(all, statusRow{mount: m, Status: &estate.Status{Name: fmt.Sprintf("%03d", i)}})
+		all = append(all, statusWithMount{mount: m, Status: &estate.Status{Name: fmt.Sprintf("%03d", i)}})
 	}
 
 	for name, tt := range map[string]struct {
-		all         []statusRow
+		all         []statusWithMount
 		page, size  int
 		first, last string
 		here, pages int
@@ -157,7 +157,7 @@ func TestPagination(t *testing.T) {
 		"nothing":            {nil, 4, 25, "", "", 1, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got := selectResultPage(tt.all, query{Sort: byName, Page: tt.page, Size: tt.size}, now)
+			got := selectStatusListPage(tt.all, query{Sort: byName, Page: tt.page, Size: tt.size}, now)
 			if got.page != tt.here || got.pageCount != tt.pages || got.matchCount != len(tt.all) {
 				t.Errorf("it is page %d of %d, of %d rows", got.page, got.pageCount, got.matchCount)
 			}
@@ -170,23 +170,23 @@ func TestPagination(t *testing.T) {
 
 func TestEachMatchIsOnExactlyOnePage(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		var all []statusRow
+		var all []statusWithMount
 		for i := range rapid.IntRange(0, 120).Draw(t, "rows") {
 			base := sampleRows()[rapid.IntRange(0, 5).Draw(t, "kind")]
 			status := *base.Status
 			status.Name = fmt.Sprintf("%s-%d", status.Name, i)
-			all = append(all, statusRow{Status: &status, mount: base.mount})
+			all = append(all, statusWithMount{Status: &status, mount: base.mount})
 		}
 
 		q := query{
-			Sort: rapid.SampledFrom(columns()).Draw(t, "sort"), Descending: rapid.Bool().Draw(t, "down"), Size: 25,
+			Sort: rapid.SampledFrom(sortColumns()).Draw(t, "sort"), Descending: rapid.Bool().Draw(t, "down"), Size: 25,
 			Severity: rapid.SampledFrom([]string{"", severityAttention, "warning"}).Draw(t, "severity"),
 		}
 
 		seen := map[string]int{}
-		first := selectResultPage(all, q, now)
+		first := selectStatusListPage(all, q, now)
 		for page := range first.pageCount {
-			for _, r := range selectResultPage(all, q.withPage(page+1), now).rows {
+			for _, r := range selectStatusListPage(all, q.withPage(page+1), now).rows {
 				seen[r.Name]++
 			}
 		}
@@ -210,7 +210,7 @@ func TestEachMatchIsOnExactlyOnePage(t *testing.T) {
 func TestChooseDoesNotReorderInput(t *testing.T) {
 	all := sampleRows()
 	before := rowNames(all)
-	selectResultPage(all, query{Sort: byName, Size: 50}, now)
+	selectStatusListPage(all, query{Sort: byName, Size: 50}, now)
 	if after := rowNames(all); after != before {
 		t.Errorf("the estate is now in the order %q", after)
 	}
@@ -225,7 +225,7 @@ func TestFind(t *testing.T) {
 	for path, want := range map[string]string{
 		"a/x": "a", "a/b/x": "a/b", "a/b/y/z": "a/b", "a/y": "", "b/x": "", "a/b": "", "": "", "a/": "", "a/X": "",
 	} {
-		found, known := find(s, path)
+		found, known := findIntegrationRow(s, path)
 		if known != (want != "") || known && found.mount.Path != want {
 			t.Errorf("%q is found: %v", path, known)
 		}
@@ -242,7 +242,7 @@ func TestPageLinks(t *testing.T) {
 		var got []string
 		for _, link := range pageLinks(query{Size: 50}, tt.here, tt.pages) {
 			switch {
-			case link.Here:
+			case link.IsCurrent:
 				got = append(got, "["+link.Number+"]")
 			case link.Link == "":
 				got = append(got, "…")

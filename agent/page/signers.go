@@ -27,7 +27,7 @@ func signersOf(mounts []mountLine, now time.Time) (lines []signerLine, inTrouble
 			continue
 		}
 
-		users := m.mount.IntegrationsBySigner()
+		users := m.mount.IntegrationCountBySigner()
 		severities := m.mount.SignerSeverities(now)
 		for _, s := range m.mount.Signers {
 			standing := s.DisplayState(now)

@@ -14,7 +14,7 @@ type migrationAdvice struct {
 	ClientSecretAlternative *migrationInstruction // how to use a client secret instead of a signer; set only if the integration has neither
 	Step                    estate.MigrationStep
 	Tone                    tone
-	Access                  string
+	AccessKindText          string
 	StepLabel               string
 	Readers                 []passwordReader // recent readers of the password, the latest first
 	OmittedReaderCount      int              // the number of readers that are not listed
@@ -27,8 +27,8 @@ type passwordReader struct {
 }
 
 // migrationAdviceOf returns the advice for r. The readers argument limits the number of readers listed.
-func migrationAdviceOf(r statusRow, now time.Time, readers int) migrationAdvice {
-	n := migrationAdvice{Step: nextMigrationStep(r, now), Access: accessText(r.Access), LastPasswordRead: momentOf(r.Usage.LastRead, now)}
+func migrationAdviceOf(r statusWithMount, now time.Time, readers int) migrationAdvice {
+	n := migrationAdvice{Step: nextMigrationStep(r, now), AccessKindText: accessText(r.Access), LastPasswordRead: momentOf(r.Usage.LastRead, now)}
 	n.StepLabel = stepLabel(n.Step)
 	n.Tone = stepTone(n.Step)
 	n.migrationInstruction = instructionFor(r, n.Step)
@@ -43,7 +43,7 @@ func migrationAdviceOf(r statusRow, now time.Time, readers int) migrationAdvice 
 	case n.Step == estate.StepSigner:
 		n.ClientSecretAlternative = new(secretMigrationInstruction(r))
 	case n.aboutToken():
-		n.Warnings = wording.WarningsForAgent(r.Token.Warnings)
+		n.Warnings = wording.WarningsForAgentUsers(r.Token.Warnings)
 	case n.Step == estate.StepDone && len(recent) > 0:
 		n.Tone = toneQuiet
 		n.Message = "The clients that read the password in the last 35 days no longer get one, so make sure that each has moved. " + n.Message

@@ -16,32 +16,32 @@ import (
 // A migrationInstruction says what to do at a step of the move to tokens.
 type migrationInstruction struct {
 	diagnosis
-	Guide manualSection
+	Guide docsSection
 }
 
-// A manualSection is a section of the manual, which has no URL of its own.
-type manualSection struct{ Page, Section string }
+// A docsSection is a section of the manual, which has no URL of its own.
+type docsSection struct{ Page, Section string }
 
-func tokenGuide(section string) manualSection {
-	return manualSection{"docs/move-off-passwords.md", section}
+func tokenGuide(section string) docsSection {
+	return docsSection{"docs/move-off-passwords.md", section}
 }
 
-func instruct(message string, action command, g manualSection) migrationInstruction {
+func instruct(message string, action command, g docsSection) migrationInstruction {
 	return migrationInstruction{diagnosis{Message: message, Action: action}, g}
 }
 
 // instructionFor returns what to do at a step.
-func instructionFor(r statusRow, step estate.MigrationStep) migrationInstruction {
-	tokenRepairs := manualSection{"docs/runbook/tokens.md", "A user gets no working token"}
+func instructionFor(r statusWithMount, step estate.MigrationStep) migrationInstruction {
+	tokenRepairs := docsSection{"docs/runbook/tokens.md", "A user gets no working token"}
 	retirement := tokenGuide("6. Retire the password")
 
 	switch step {
 	case stepRepair:
 		return instruct("The move to tokens can continue when the integration's problem is repaired.", command{},
-			manualSection{"docs/runbook/README.md", "Symptoms and alerts"})
+			docsSection{"docs/runbook/README.md", "Symptoms and alerts"})
 	case estate.StepEnable:
 		return instruct("The move to tokens can continue when the integration is enabled again.", command{},
-			manualSection{"docs/runbook/logins.md", "The user is inactive, or the integration is disabled"})
+			docsSection{"docs/runbook/logins.md", "The user is inactive, or the integration is disabled"})
 	case estate.StepSigner:
 		return signerMigrationInstruction(r)
 	case estate.StepToken:
@@ -63,11 +63,11 @@ func instructionFor(r statusRow, step estate.MigrationStep) migrationInstruction
 	case estate.StepUnknown:
 	}
 
-	return instruct("The engine of this mount is too old to support tokens.", command{}, manualSection{"docs/upgrade.md", "Upgrade the engine"})
+	return instruct("The engine of this mount is too old to support tokens.", command{}, docsSection{"docs/upgrade.md", "Upgrade the engine"})
 }
 
 // signerMigrationInstruction returns the instruction for giving a signer to an integration that has none.
-func signerMigrationInstruction(r statusRow) migrationInstruction {
+func signerMigrationInstruction(r statusWithMount) migrationInstruction {
 	const needs = "It needs a signer, or a client secret if a connector cannot read Vault. "
 	users := "its user"
 	if r.Standby != nil {
@@ -82,7 +82,7 @@ func signerMigrationInstruction(r statusRow) migrationInstruction {
 			"or create one if the pod has none.", command{}, tokenGuide("Add a user later"))
 	case usable < 0:
 		return instruct(needs+"Every signer that allows "+users+" is disabled. An administrator can enable one.", command{},
-			manualSection{"docs/runbook/incidents.md", "Stop an integration or signer"})
+			docsSection{"docs/runbook/incidents.md", "Stop an integration or signer"})
 	}
 
 	signer := signers[usable]
@@ -102,7 +102,7 @@ func signerMigrationInstruction(r statusRow) migrationInstruction {
 }
 
 // secretMigrationInstruction returns how an integration moves from its password to a client secret.
-func secretMigrationInstruction(r statusRow) migrationInstruction {
+func secretMigrationInstruction(r statusWithMount) migrationInstruction {
 	fields := []string{"password=null", "replace_user=true"}
 	if r.Standby != nil {
 		fields = append(fields, "standby_username=null")
@@ -116,12 +116,12 @@ func secretMigrationInstruction(r statusRow) migrationInstruction {
 		"If you stored them as another integration, remove this one when nothing uses its user. "+
 		"Otherwise replace the password, which its readers then lose. Set the guide's variables, and run this dry run, which names the readers. "+
 		"When none needs the password, repeat it without dry_run:",
-		command{Line: r.commandBuilder().Patch("integrations/"+r.Name, fields...), NoHighlight: true},
-		manualSection{"docs/client-secret.md", "Move between a password, a secret and a signer"})
+		command{Line: r.commandBuilder().Patch("integrations/"+r.Name, fields...), IsSecondary: true},
+		docsSection{"docs/client-secret.md", "Move between a password, a secret and a signer"})
 }
 
 // passwordRemovalAdvice returns the advice for a password that is no longer read.
-func passwordRemovalAdvice(r statusRow) string {
+func passwordRemovalAdvice(r statusWithMount) string {
 	needer := "a quarterly or yearly job needs it"
 	if r.AppsMayNeedPassword() { // applications read no tokens either, so they may use a copy of the password
 		needer = "an application keeps a copy, or a quarterly or yearly job needs it"
@@ -137,7 +137,7 @@ func passwordRemovalAdvice(r statusRow) string {
 	return text + ". The directory sets a password that nobody knows, so old copies stop working:"
 }
 
-func retireCommand(r statusRow) command {
+func retireCommand(r statusWithMount) command {
 	if r.Directory == "" {
 		return command{Line: r.commandBuilder().Write("retire/" + r.Name)}
 	}
@@ -145,7 +145,7 @@ func retireCommand(r statusRow) command {
 }
 
 // noPasswordInstruction returns what is left to do in Oracle for an integration without a password.
-func noPasswordInstruction(r statusRow) migrationInstruction {
+func noPasswordInstruction(r statusWithMount) migrationInstruction {
 	const (
 		done   = "The token works, and Vault stores no password. "
 		copies = "Vault cannot see an application that still sends a copy. "
@@ -155,9 +155,9 @@ func noPasswordInstruction(r statusRow) migrationInstruction {
 	switch {
 	case r.HasClientSecret() && len(r.FormerUsernames) > 0 && !r.PasswordInvalidated:
 		return instruct(done+"An earlier password or secret of "+strings.Join(r.FormerUsernames, " or ")+" may still work in Oracle. "+copies+
-			"When every connector has the new secret, end the old login in Oracle.", command{}, manualSection{"docs/runbook/repairs.md", "Former users"})
+			"When every connector has the new secret, end the old login in Oracle.", command{}, docsSection{"docs/runbook/repairs.md", "Former users"})
 	case r.HasClientSecret():
-		return instruct(done+"The integration has a client secret.", command{}, manualSection{"docs/client-secret.md", "Store a new secret"})
+		return instruct(done+"The integration has a client secret.", command{}, docsSection{"docs/client-secret.md", "Store a new secret"})
 	case r.PasswordInvalidated:
 		return instruct(done+"The old password no longer works in Oracle.", command{}, retirement)
 	case r.Directory != "":

@@ -70,7 +70,7 @@ func TestDoneStandsBesideRecentReaders(t *testing.T) {
 	wantText(t, nextStep(t, nil, done), "Done", "payables-job")
 	wantText(t, byClass(f.page(t, "/"), "move")[0], "Done", "payables-job")
 
-	link := indexViewOf(f.Snapshot()).Migration.Readers[0].Link
+	link := indexViewOf(f.Snapshot()).Migration.Readers[0].FilteredListLink
 	wantText(t, byClass(f.page(t, "/"+strings.TrimSuffix(link, "#integrations")), "onward")[0], "Done", "payables-job")
 }
 
@@ -87,9 +87,9 @@ func TestEveryStepNamesASectionOfTheManual(t *testing.T) {
 		status.Token = token
 		status.ServerURL = "https://pod.example"
 		for _, signers := range [][]estate.Signer{nil, {signer}, {unproven}, {disabled}} {
-			r := statusRow{&status, &estate.Mount{Path: "m", Signers: signers}}
+			r := statusWithMount{&status, &estate.Mount{Path: "m", Signers: signers}}
 			all = append(all, secretMigrationInstruction(r))
-			for _, step := range steps() {
+			for _, step := range displayedMigrationSteps() {
 				all = append(all, instructionFor(r, step))
 			}
 		}

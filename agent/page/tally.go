@@ -14,7 +14,7 @@ type severityTally struct {
 const minTallyWidth = 1.5
 
 // severityTalliesOf counts the integrations by severity, the worst first. It counts paused integrations separately and omits counts of zero.
-func severityTalliesOf(all []statusRow, q query) []severityTally {
+func severityTalliesOf(all []statusWithMount, q query) []severityTally {
 	kinds := []struct {
 		tone tone
 		word string
@@ -66,10 +66,10 @@ func severityTalliesOf(all []statusRow, q query) []severityTally {
 }
 
 // integrationCountLink is an informational count of integrations, such as "3 with changed roles", with a link to their list.
-type integrationCountLink struct{ CountText, Text, Link string }
+type integrationCountLink struct{ CountText, LabelAfterCount, Link string }
 
 // integrationCountLinksOf counts the integrations whose scheduled rotation is off, and the integrations whose roles changed.
-func integrationCountLinksOf(all []statusRow, q query) []integrationCountLink {
+func integrationCountLinksOf(all []statusWithMount, q query) []integrationCountLink {
 	var tallies []integrationCountLink
 	for _, kind := range []struct{ keyword, text string }{{keywordRotationOff, "not rotating yet"}, {keywordRoles, "with changed roles"}} {
 		n := 0

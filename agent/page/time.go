@@ -10,13 +10,13 @@ import (
 
 // moment holds a time in all the formats that templates use.
 type moment struct {
-	Known               bool
-	Machine             string // RFC 3339, for <time datetime>
-	Text                string // the date and time in UTC, in a human-readable format
-	Short               string // an abbreviated form, shown next to Relative
-	Relative            string
-	DurationFromNowText string // the distance from now, without its direction
-	Past                bool
+	Known           bool
+	Machine         string // RFC 3339, for <time datetime>
+	Text            string // the date and time in UTC, in a human-readable format
+	Short           string // an abbreviated form, shown next to Relative
+	Relative        string
+	AbsDurationText string // the distance from now, without its direction
+	Past            bool
 }
 
 // momentOf formats a time for the templates. It returns the zero moment if the time is nil or zero.
@@ -27,13 +27,13 @@ func momentOf(at *time.Time, now time.Time) moment {
 
 	utc := at.UTC()
 	return moment{
-		Known:               true,
-		Machine:             utc.Format(time.RFC3339),
-		Text:                utc.Format(clock.Layout),
-		Short:               shortTimeText(utc, now.UTC()),
-		Relative:            relative(utc, now),
-		DurationFromNowText: durationText(utc.Sub(now).Abs()),
-		Past:                !utc.After(now),
+		Known:           true,
+		Machine:         utc.Format(time.RFC3339),
+		Text:            utc.Format(clock.Layout),
+		Short:           shortTimeText(utc, now.UTC()),
+		Relative:        relative(utc, now),
+		AbsDurationText: durationText(utc.Sub(now).Abs()),
+		Past:            !utc.After(now),
 	}
 }
 
@@ -90,8 +90,8 @@ func durationText(d time.Duration) string {
 	return "less than a minute"
 }
 
-// expiry is the view of a password's expiry, or of a client secret's maximum age.
-type expiry struct {
+// expiryCell is the view of a password's expiry, or of a client secret's maximum age.
+type expiryCell struct {
 	At    moment
 	Days  int    // remaining days, rounded down; negative after the expiry
 	Label string // such as "in 12 days" or "3 days ago"
@@ -100,21 +100,21 @@ type expiry struct {
 
 // expiryOf returns the template data for the password's expiry. It recomputes the days left, because r.ExpiryDays can be stale: the engine
 // sends no new status when only the date changes.
-func expiryOf(r statusRow, now time.Time) expiry {
+func expiryOf(r statusWithMount, now time.Time) expiryCell {
 	if r.HasClientSecret() {
 		return secretExpiryOf(r, now)
 	}
 	if r.Access == account.AccessToken {
-		return expiry{Label: "no password", Tone: toneQuiet}
+		return expiryCell{Label: "no password", Tone: toneQuiet}
 	}
 	if fault := r.PrematurePasswordFault(now); fault != estate.NoPasswordFault {
-		return expiry{Label: passwordFaultText(fault), Tone: toneOf(r.State, severityOf(r))}
+		return expiryCell{Label: passwordFaultText(fault), Tone: toneOf(r.State, severityOf(r))}
 	}
 	if r.Expiry == nil || r.Expiry.IsZero() {
-		return expiry{Label: "date unknown", Tone: toneQuiet}
+		return expiryCell{Label: "date unknown", Tone: toneQuiet}
 	}
 
-	e := expiry{At: momentOf(r.Expiry, now), Days: account.DaysUntil(*r.Expiry, now), Tone: toneQuiet}
+	e := expiryCell{At: momentOf(r.Expiry, now), Days: account.DaysUntil(*r.Expiry, now), Tone: toneQuiet}
 	e.Label = e.At.Relative
 	switch {
 	case r.PastUnenforcedExpiry(now):
@@ -127,7 +127,7 @@ func expiryOf(r statusRow, now time.Time) expiry {
 	case e.Days > 1 && e.Days < 2*365:
 		e.Label = "in " + count(e.Days, "day", "days")
 	}
-	e.Label += account.OrEarlier(r.ExpiryFromAssumedAge(now))
+	e.Label += account.OrEarlierSuffix(r.ExpiryFromAssumedAge(now))
 
 	if e.Days >= 0 && e.Days <= soonDays {
 		e.Tone = toneWarning
@@ -136,8 +136,8 @@ func expiryOf(r statusRow, now time.Time) expiry {
 }
 
 // secretExpiryOf returns the template data for the date at which a client secret reaches the policy's client_secret_max_age.
-func secretExpiryOf(r statusRow, now time.Time) expiry {
-	e := expiry{At: momentOf(r.SecretExpiry, now), Label: "client secret", Tone: toneQuiet}
+func secretExpiryOf(r statusWithMount, now time.Time) expiryCell {
+	e := expiryCell{At: momentOf(r.SecretExpiry, now), Label: "client secret", Tone: toneQuiet}
 	if e.At.Known {
 		e.Label += "; maximum age " + e.At.Relative
 	}

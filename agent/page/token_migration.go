@@ -17,9 +17,9 @@ type migration struct {
 	Figures            []countOfTotal
 	ProgressSegments   []progressSegment
 	Steps              []migrationStepLine
-	Readers            []readerLine
-	Folded             []readerLine // further readers, collapsed at first
-	OmittedReaderCount int          // the number of readers that are not listed
+	Readers            []readerPasswordCountLine
+	Folded             []readerPasswordCountLine // further readers, collapsed at first
+	OmittedReaderCount int                       // the number of readers that are not listed
 }
 
 // countOfTotal is a statistic such as "3 of 10 passwords are still needed".
@@ -43,12 +43,12 @@ type migrationStepLine struct {
 	Link         string
 }
 
-// readerLine counts the passwords that one client reads.
-type readerLine struct {
+// readerPasswordCountLine counts the passwords that one client reads.
+type readerPasswordCountLine struct {
 	Name              string
 	Entity            string // set only if another reader has the same name
-	PasswordCountText string
-	Link              string
+	PasswordsReadText string
+	FilteredListLink  string
 }
 
 // readerID identifies a Vault client that reads passwords. It includes the entity ID, because display names need not be unique.
@@ -66,7 +66,7 @@ const (
 )
 
 // migrationOf summarizes the migration to tokens. It returns nil if no engine supports tokens.
-func migrationOf(next passwordLoginsEndNotice, all []statusRow, q query, now time.Time) *migration {
+func migrationOf(next passwordLoginsEndNotice, all []statusWithMount, q query, now time.Time) *migration {
 	counts := map[estate.MigrationStep]int{}
 	readers := map[readerID]int{}
 	total := 0
@@ -162,7 +162,7 @@ func stepLines(counts map[estate.MigrationStep]int, q query) []migrationStepLine
 	}
 
 	var lines []migrationStepLine
-	for _, step := range steps() {
+	for _, step := range displayedMigrationSteps() {
 		if n := counts[step]; n > 0 && step != estate.StepUnknown {
 			lines = append(lines, migrationStepLine{
 				Tone:  stepTone(step),
@@ -178,7 +178,7 @@ func stepLines(counts map[estate.MigrationStep]int, q query) []migrationStepLine
 }
 
 // readerLines returns a line for each of up to maxReaders Vault clients. Clients that read the most passwords come first.
-func readerLines(counts map[readerID]int, q query) []readerLine {
+func readerLines(counts map[readerID]int, q query) []readerPasswordCountLine {
 	ids := slices.SortedFunc(maps.Keys(counts), func(a, z readerID) int {
 		return cmp.Or(counts[z]-counts[a], cmp.Compare(a.name, z.name), cmp.Compare(a.entity, z.entity),
 			cmp.Compare(a.migrationStepFilter, z.migrationStepFilter))
@@ -192,12 +192,12 @@ func readerLines(counts map[readerID]int, q query) []readerLine {
 		entities[id.name] = id.entity
 	}
 
-	var lines []readerLine
+	var lines []readerPasswordCountLine
 	for _, id := range ids[:min(len(ids), maxReaders)] {
-		l := readerLine{
+		l := readerPasswordCountLine{
 			Name:              cmp.Or(id.name, "unnamed"),
-			PasswordCountText: count(counts[id], "password", "passwords"),
-			Link: query{
+			PasswordsReadText: count(counts[id], "password", "passwords"),
+			FilteredListLink: query{
 				MigrationStep: id.migrationStepFilter,
 				SearchText:    strings.TrimSpace(id.name + " " + id.entity),
 				Size:          q.Size,
@@ -205,7 +205,7 @@ func readerLines(counts map[readerID]int, q query) []readerLine {
 			}.listLink(),
 		}
 		if id.migrationStepFilter != stepUnfinished {
-			l.PasswordCountText = count(counts[id], "removed password", "removed passwords")
+			l.PasswordsReadText = count(counts[id], "removed password", "removed passwords")
 		}
 		if ambiguous[id.name] {
 			l.Entity = id.entity

@@ -92,7 +92,7 @@ func TestMoveProgress(t *testing.T) {
 	if want := "127 days until the reported deadline for password logins, on 31 March 2027."; m.Deadline.Text != want || m.Deadline.Tone != toneQuiet {
 		t.Errorf("got %+v", m.Deadline)
 	}
-	if m.Readers[0].Name != "approle" || m.Readers[0].PasswordCountText != "2 passwords" || len(m.Readers) != 5 {
+	if m.Readers[0].Name != "approle" || m.Readers[0].PasswordsReadText != "2 passwords" || len(m.Readers) != 5 {
 		t.Errorf("they are read by %v", m.Readers)
 	}
 
@@ -172,8 +172,8 @@ func TestEveryTokenReasonHasVerdictText(t *testing.T) {
 		account.ReasonCertificateExpiring, account.ReasonCertificateExpired,
 	} {
 		state, severity := reason.ShownAs()
-		words := verdictText(statusRow{Status: &estate.Status{State: state, Severity: severity, Reason: reason}})
-		general := verdictText(statusRow{Status: &estate.Status{State: state, Severity: severity}})
+		words := verdictText(statusWithMount{Status: &estate.Status{State: state, Severity: severity, Reason: reason}})
+		general := verdictText(statusWithMount{Status: &estate.Status{State: state, Severity: severity}})
 
 		if words == "" || words == general {
 			t.Errorf("verdict of %s = %q, want a sentence of its own", reason, words)

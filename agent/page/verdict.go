@@ -3,11 +3,11 @@ package page
 import "vault-plugin-secrets-oracle-financials/account"
 
 // verdictText describes the integration's state in one sentence.
-func verdictText(r statusRow) string {
+func verdictText(r statusWithMount) string {
 	if r.Reason == account.ReasonTokenDenied && r.HasClientSecret() {
 		return "The identity domain issues no token for its client secret."
 	}
-	if words := reasonText(r.Reason); words != "" {
+	if words := reasonSpecificText(r.Reason); words != "" {
 		return words
 	}
 
@@ -55,8 +55,8 @@ func verdictText(r statusRow) string {
 	return "The engine reports the state " + string(r.State) + ", which this version of the agent does not know."
 }
 
-// reasonText returns a sentence specific to the reason, or "" if the general sentence for the state is good enough.
-func reasonText(reason account.Reason) string {
+// reasonSpecificText returns a sentence specific to the reason, or "" if the general sentence for the state is good enough.
+func reasonSpecificText(reason account.Reason) string {
 	switch reason { //nolint:exhaustive // the state describes the others
 	case account.ReasonDisabledInVault:
 		return "The integration is disabled in Vault."

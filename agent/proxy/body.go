@@ -14,7 +14,7 @@ import (
 
 // A body is a request body whose beginning is buffered.
 type body struct {
-	upload        *upload
+	upload        *incomingBodyReader
 	head          []byte
 	fullyBuffered bool           // head contains the entire body
 	soap          *message.SOAP  // nil if the body is not SOAP
@@ -34,7 +34,7 @@ func (b *body) bufferAndFindLogins(ctx context.Context, t *queueTicket, service 
 	}
 
 	// A body gets a normal buffer first, and a large one only if a login may lie beyond that.
-	classes := []bufferClass{t.queue.memory.normal, t.queue.memory.large}
+	classes := []bufferSizeClass{t.queue.memory.normal, t.queue.memory.large}
 	if b.upload.length > normalBuffer && service.NeedsWholeBody(header) {
 		classes = classes[1:] // skip the normal buffer, which the body would only occupy while it waits for a large one
 	}
@@ -46,24 +46,24 @@ func (b *body) bufferAndFindLogins(ctx context.Context, t *queueTicket, service 
 		if !service.MayBeSOAP(header) {
 			return nil
 		}
-		if err := b.inspectInTurn(ctx, t, class, service, header); !errors.Is(err, message.ErrNeedMoreData) {
+		if err := b.lockAndParseSOAPLogins(ctx, t, class, service, header); !errors.Is(err, message.ErrNeedMoreData) {
 			return err
 		}
 	}
 	return errTooLarge
 }
 
-// inspectInTurn calls parseSOAPLogins once no other body of the class is being inspected.
-func (b *body) inspectInTurn(ctx context.Context, t *queueTicket, class bufferClass, service message.NormalizedPath, header http.Header) error {
-	if err := t.acquire(ctx, class.inspecting, 1); err != nil {
+// lockAndParseSOAPLogins calls parseSOAPLogins once no other body of the class is being inspected.
+func (b *body) lockAndParseSOAPLogins(ctx context.Context, t *queueTicket, class bufferSizeClass, service message.NormalizedPath, header http.Header) error {
+	if err := t.acquire(ctx, class.inspectionLock, 1); err != nil {
 		return err
 	}
-	defer class.inspecting.Release(1)
+	defer class.inspectionLock.Release(1)
 	return b.parseSOAPLogins(service, header, class.maxBytesPerBuffer)
 }
 
 // fill reads until head has the whole body, or more than class.maxBytesPerBuffer bytes.
-func (b *body) fill(ctx context.Context, t *queueTicket, class bufferClass) error {
+func (b *body) fill(ctx context.Context, t *queueTicket, class bufferSizeClass) error {
 	for !b.fullyBuffered && len(b.head) <= class.maxBytesPerBuffer && ctx.Err() == nil {
 		if len(b.head) == cap(b.head) {
 			if err := b.grow(ctx, t, class); err != nil {
@@ -83,7 +83,7 @@ func (b *body) fill(ctx context.Context, t *queueTicket, class bufferClass) erro
 }
 
 // grow enlarges the capacity of head. Each size includes one extra byte, which shows whether the body exceeds that size.
-func (b *body) grow(ctx context.Context, t *queueTicket, class bufferClass) error {
+func (b *body) grow(ctx context.Context, t *queueTicket, class bufferSizeClass) error {
 	finalSize := class.maxBytesPerBuffer + 1
 	if b.upload.length >= 0 {
 		finalSize = int(min(b.upload.length, int64(class.maxBytesPerBuffer))) + 1
@@ -150,7 +150,7 @@ func (b *body) parseSOAPLogins(service message.NormalizedPath, header http.Heade
 
 		// If only the decompressed text is too long, the rest can still be checked for damage.
 		if b.fullyBuffered && !textIsWhole && err == nil {
-			_, err = io.Copy(io.Discard, coding.Verify(bytes.NewReader(b.head)))
+			_, err = io.Copy(io.Discard, coding.VerifyingReader(bytes.NewReader(b.head)))
 		}
 
 		endOfBuffer := !b.fullyBuffered && errors.Is(err, io.ErrUnexpectedEOF)
@@ -207,7 +207,7 @@ func (b *body) rewind(m *memoryLimiter) (io.Reader, int64, error) {
 	if b.replay == nil {
 		b.replay = newReplay(b, m)
 	}
-	if a := b.replay.start(); a != nil {
+	if a := b.replay.startNextAttempt(); a != nil {
 		return a, b.replay.length, nil
 	}
 	return nil, 0, errRefused
@@ -223,7 +223,7 @@ func (b *body) edit(original io.Reader, length int64, login message.Login) (io.R
 	edits := b.soap.Edits(login)
 	switch {
 	case len(edits) == 0:
-		return b.flagDecompressErrors(b.coding.Verify(original)), length, nil
+		return b.flagDecompressErrors(b.coding.VerifyingReader(original)), length, nil
 	case b.coding == "" && length >= 0:
 		return message.Splice(original, edits), length + int64(message.Growth(edits)), nil
 	}

@@ -19,10 +19,10 @@ var (
 		"a compressed form of this size cannot be inspected for a login: send it without Content-Encoding")
 )
 
-// checkNoWebLogin returns an error if the request has a login in its query or cookies, or posts to a login page. The proxy does not
+// rejectWebLoginRequest returns an error if the request has a login in its query or cookies, or posts to a login page. The proxy does not
 // substitute the integration's password in such a request, because a web page may echo the password, and its HTTP status does not show
 // whether the login failed.
-func (x *exchange) checkNoWebLogin() error {
+func (x *exchange) rejectWebLoginRequest() error {
 	r := x.request
 	switch {
 	case x.normalizedPath.HasLoginParameter(r.URL.RawQuery), slices.ContainsFunc(r.Header["Cookie"], x.normalizedPath.HasLoginParameter):
@@ -64,7 +64,7 @@ func (b *body) checkFormHasNoLogin(service message.NormalizedPath, header http.H
 	switch {
 	case errors.Is(err, errLoginParameter):
 		return err
-	case form.MayHoldFiles:
+	case form.ServiceMayStoreFiles:
 		return nil
 	case !known:
 		return errUnknownCoding

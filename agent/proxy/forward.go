@@ -38,7 +38,7 @@ func (x *exchange) forward(ctx context.Context, w http.ResponseWriter) (err erro
 	reverse.Transport = roundTripFunc(func(r *http.Request) (*http.Response, error) {
 		// Use ctx instead of r's context, which carries ReverseProxy's hook for relaying 1xx responses. The proxy sends its own 100
 		// Continue, and some programs fail on a second 100 Continue from the pod.
-		return x.roundTrip(r.WithContext(context.WithValue(evidence.WithSender(ctx, x.loginEvidenceFacts()), exchangeKey{}, x)))
+		return x.roundTrip(r.WithContext(context.WithValue(evidence.WithSender(ctx, x.factsForJudgingLogin()), exchangeKey{}, x)))
 	})
 	reverse.ErrorHandler = func(_ http.ResponseWriter, _ *http.Request, cause error) { err = cause }
 
@@ -119,7 +119,7 @@ func (x *exchange) prepareEarlyResponse(response *http.Response) (wait func()) {
 		response.Header.Set("Content-Length", strconv.Itoa(len(text)))
 	}
 
-	sending.readsBlocked.Store(true) // stop sending the body after an error status (RFC 9112, section 9.5)
+	sending.readsSuspended.Store(true) // stop sending the body after an error status (RFC 9112, section 9.5)
 	return x.body.upload.drainInBackground(nil)
 }
 
@@ -166,7 +166,7 @@ func (x *exchange) roundTrip(r *http.Request) (*http.Response, error) {
 	var transport http.RoundTripper = x.proxy.client
 	if x.omitsCredential {
 		transport = bodyAddingTransport{x.proxy.options.Transport}
-		r.URL.Scheme, r.URL.Host, _ = strings.Cut(x.noCredentialServerURL, "://")
+		r.URL.Scheme, r.URL.Host, _ = strings.Cut(x.podURLIfNoCredential, "://")
 	}
 
 	response, err := transport.RoundTrip(r)

@@ -41,8 +41,8 @@ var (
 	errPasswordInURL = invalid(http.StatusBadRequest, "its address contains the proxy's password: send that only as the login")
 )
 
-// A caller is a login that the proxy has accepted.
-type caller struct {
+// An authenticatedCaller is a login that the proxy has accepted.
+type authenticatedCaller struct {
 	loginGeneration    int    // the generation of the connector's login when the caller was accepted
 	user, passwordHash string // a user of the web config file and its password hash; both empty for the connector's login
 }
@@ -55,11 +55,11 @@ func (x *exchange) authenticateCaller(ctx context.Context) error {
 	}
 
 	// SOAP clients fetch the WSDL before they log in, so such a request is forwarded without a credential.
-	logins := x.logins()
+	logins := x.applicationLogins()
 	if len(logins) == 0 && x.asksForDescription() {
 		credential, err := p.client.Credential(ctx)
 		x.omitsCredential = true
-		x.noCredentialServerURL = credential.ServerURL
+		x.podURLIfNoCredential = credential.ServerURL
 		return cmp.Or(err, x.stripConnectorPassword(p.loginCache.getOrRefresh(ctx)))
 	}
 
@@ -68,7 +68,7 @@ func (x *exchange) authenticateCaller(ctx context.Context) error {
 	if len(logins) > 0 {
 		cached = p.loginCache.getOrRefresh(ctx)
 		if who, ok := p.identify(ctx, cached, logins); ok {
-			return x.finishAuthentication(ctx, cached, who)
+			return x.admitCallerAndStripPassword(ctx, cached, who)
 		}
 	}
 
@@ -82,20 +82,20 @@ func (x *exchange) authenticateCaller(ctx context.Context) error {
 
 	// The connector's login may have changed since it was cached, so read it again. While Vault is unreachable, rely on the cached login,
 	// which did not match.
-	if cached.vaultUnreachable && cached.err == nil {
+	if cached.vaultUnreachable && cached.vaultReadErr == nil {
 		return p.proxyLoginRequiredError()
 	}
 	current := p.loginCache.get(ctx, arrived)
 	if current.generation != cached.generation {
 		if who, ok := p.identify(ctx, current, logins); ok {
-			return x.finishAuthentication(ctx, current, who)
+			return x.admitCallerAndStripPassword(ctx, current, who)
 		}
 	}
-	return cmp.Or(current.err, p.proxyLoginRequiredError())
+	return cmp.Or(current.vaultReadErr, p.proxyLoginRequiredError())
 }
 
-// logins returns the logins that the program has sent, in the Authorization header and in a SOAP message.
-func (x *exchange) logins() []message.Login {
+// applicationLogins returns the logins that the program has sent, in the Authorization header and in a SOAP message.
+func (x *exchange) applicationLogins() []message.Login {
 	var logins []message.Login
 	if username, password, ok := x.request.BasicAuth(); ok {
 		logins = append(logins, message.Login{Username: username, Password: secret.New(password)})
@@ -114,22 +114,22 @@ func (x *exchange) asksForDescription() bool {
 
 // identify returns the caller, and reports whether one of the sent logins is valid for the proxy. A valid login is the known login from
 // Vault's connector/ path, or that of a user in the web config file.
-func (p *Proxy) identify(ctx context.Context, known *connectorLogin, sent []message.Login) (caller, bool) {
-	if known.err != nil || slices.ContainsFunc(sent, known.accepts) {
-		return caller{loginGeneration: known.generation}, known.err == nil
+func (p *Proxy) identify(ctx context.Context, known *connectorLogin, sent []message.Login) (authenticatedCaller, bool) {
+	if known.vaultReadErr != nil || slices.ContainsFunc(sent, known.accepts) {
+		return authenticatedCaller{loginGeneration: known.generation}, known.vaultReadErr == nil
 	}
 	for _, login := range sent[:min(len(sent), maxUserChecks)] {
 		if hash, ok := p.users.Verify(ctx, login.Username, login.Password.Reveal()); ok {
-			return caller{known.generation, login.Username, hash}, true
+			return authenticatedCaller{known.generation, login.Username, hash}, true
 		}
 	}
-	return caller{}, false
+	return authenticatedCaller{}, false
 }
 
-// finishAuthentication records who logged in, and removes the connector's password from the request. It returns an error if a validateLogin
+// admitCallerAndStripPassword records who logged in, and removes the connector's password from the request. It returns an error if a validateLogin
 // operation tests a login that is not valid for the proxy. The proxy replaces the tested login with the integration's, so Oracle would
 // confirm any login.
-func (x *exchange) finishAuthentication(ctx context.Context, known *connectorLogin, who caller) error {
+func (x *exchange) admitCallerAndStripPassword(ctx context.Context, known *connectorLogin, who authenticatedCaller) error {
 	x.caller = who
 	if x.body.soap != nil {
 		for _, login := range x.body.soap.ValidateOnlyLogins {
@@ -144,7 +144,7 @@ func (x *exchange) finishAuthentication(ctx context.Context, known *connectorLog
 // stripConnectorPassword keeps the connector's password out of the forwarded request. A program may repeat it where Oracle expects
 // no login, and Oracle would log it.
 func (x *exchange) stripConnectorPassword(known *connectorLogin) error {
-	if known.err != nil {
+	if known.vaultReadErr != nil {
 		return nil //nolint:nilerr // there is no password to hide
 	}
 
@@ -195,7 +195,7 @@ type connectorLoginCache struct {
 type connectorLogin struct {
 	message.Login
 	serverURL        string
-	err              error // why there is no login
+	vaultReadErr     error // why there is no login
 	readAt           time.Time
 	vaultUnreachable bool
 	generation       int // incremented when the login changes, or is readable again after access was withdrawn
@@ -203,7 +203,7 @@ type connectorLogin struct {
 
 // accepts reports whether the program sent the expected login. Like Oracle, it ignores the case of the user name.
 func (l *connectorLogin) accepts(sent message.Login) bool {
-	return l.err == nil && strings.EqualFold(sent.Username, l.Username) && l.Password.Equal(sent.Password)
+	return l.vaultReadErr == nil && strings.EqualFold(sent.Username, l.Username) && l.Password.Equal(sent.Password)
 }
 
 // getOrRefresh returns a login that is at most connectorCacheTTL old.
@@ -225,14 +225,14 @@ func (c *connectorLoginCache) get(ctx context.Context, since time.Time) *connect
 			return nil, nil
 		})
 
-		if last != nil && last.vaultUnreachable && last.err == nil && time.Since(last.readAt) < 2*connectorCacheTTL {
+		if last != nil && last.vaultUnreachable && last.vaultReadErr == nil && time.Since(last.readAt) < 2*connectorCacheTTL {
 			return last
 		}
 
 		select {
 		case <-done:
 		case <-ctx.Done():
-			return &connectorLogin{err: ctx.Err()}
+			return &connectorLogin{vaultReadErr: ctx.Err()}
 		}
 	}
 }
@@ -241,7 +241,7 @@ func (c *connectorLoginCache) get(ctx context.Context, since time.Time) *connect
 // valid.
 func (c *connectorLoginCache) readFromVault(ctx context.Context) *connectorLogin {
 	last := c.last.Load()
-	hadLogin := last != nil && last.err == nil
+	hadLogin := last != nil && last.vaultReadErr == nil
 	if last != nil && time.Since(last.readAt) < minConnectorReadInterval {
 		<-time.After(minConnectorReadInterval - time.Since(last.readAt))
 	}
@@ -263,23 +263,23 @@ func (c *connectorLoginCache) readFromVault(ctx context.Context) *connectorLogin
 	case next.vaultUnreachable && hadLogin:
 		next.Login = last.Login
 	case err != nil:
-		next.err = fmt.Errorf("read %s: %w", c.vaultPath, err)
+		next.vaultReadErr = fmt.Errorf("read %s: %w", c.vaultPath, err)
 	case answer == nil:
-		next.err = fmt.Errorf("read %s: it does not exist: check the integration's name", c.vaultPath)
+		next.vaultReadErr = fmt.Errorf("read %s: it does not exist: check the integration's name", c.vaultPath)
 	default:
 		password, _ := answer.Data["oracle-financials-password"].(string)
 		next.Username, _ = answer.Data["oracle-financials-username"].(string)
 		next.serverURL, _ = answer.Data["oracle-financials-server-url"].(string)
 		next.Password = secret.New(password)
 		if next.Username == "" || password == "" {
-			next.err = errors.New("connector/ has no user name or no password: set proxy_url for the integration")
+			next.vaultReadErr = errors.New("connector/ has no user name or no password: set proxy_url for the integration")
 		}
 	}
 
 	// A new generation ends the sessions that were opened with the earlier login.
 	if last != nil {
 		next.generation = last.generation
-		if changed := !last.accepts(next.Login); changed && next.err == nil { // also true if last has an error, as after a withdrawal
+		if changed := !last.accepts(next.Login); changed && next.vaultReadErr == nil { // also true if last has an error, as after a withdrawal
 			next.generation++
 		}
 	}

@@ -38,7 +38,7 @@ const (
 // other buffer that has been sent is kept for a retry only until another buffer needs memory.
 type memoryLimiter struct {
 	shared          *semaphore.Weighted
-	normal, large   bufferClass
+	normal, large   bufferSizeClass
 	replayBytesUsed atomic.Int64
 
 	mu                 sync.Mutex       // taken after the lock of a replay
@@ -46,16 +46,16 @@ type memoryLimiter struct {
 	waitingBufferCount int              // number of buffers that are waiting for memory
 }
 
-// A bufferClass holds the semaphores that are shared by all buffers with one size limit, normalBuffer or largeBuffer.
-type bufferClass struct {
+// A bufferSizeClass holds the semaphores that are shared by all buffers with one size limit, normalBuffer or largeBuffer.
+type bufferSizeClass struct {
 	maxBytesPerBuffer int
 	fallbackMemory    *semaphore.Weighted
-	inspecting        *semaphore.Weighted // lets one body be inspected at a time, since that may take several times maxBytesPerBuffer
+	inspectionLock    *semaphore.Weighted // lets one body be inspected at a time, since that may take several times maxBytesPerBuffer
 }
 
 func newMemoryLimiter() *memoryLimiter {
-	class := func(limit, buffers int) bufferClass {
-		return bufferClass{limit, semaphore.NewWeighted(int64(buffers * (limit + 1))), semaphore.NewWeighted(1)}
+	class := func(limit, buffers int) bufferSizeClass {
+		return bufferSizeClass{limit, semaphore.NewWeighted(int64(buffers * (limit + 1))), semaphore.NewWeighted(1)}
 	}
 	// The fallback memory of the large class has room for two buffers, so that one slow upload cannot occupy all of it.
 	return &memoryLimiter{

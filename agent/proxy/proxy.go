@@ -96,23 +96,23 @@ func (p *Proxy) BlockedURLPathCount() int { return len(p.client.HeldPaths()) }
 
 // An exchange is the state of one request.
 type exchange struct {
-	proxy                 *Proxy
-	request               *http.Request
-	normalizedPath        message.NormalizedPath
-	queueTicket           *queueTicket
-	body                  *body
-	omitsCredential       bool   // the request is sent without the credential
-	responseBuffered      bool   // the whole response is in memory
-	noCredentialServerURL string // the pod's URL, if omitsCredential is set
-	caller                caller // who logged in to the proxy
-	transportTries        int    // how often http.Transport has tried the current send; used to stop its retries
-	responseHasPassword   bool   // the response contains the integration's password
-	cannotResendAfter417  bool   // the response is a 417 for the proxy's Expect header, and the body cannot be sent again
+	proxy                *Proxy
+	request              *http.Request
+	normalizedPath       message.NormalizedPath
+	queueTicket          *queueTicket
+	body                 *body
+	omitsCredential      bool                // the request is sent without the credential
+	responseBuffered     bool                // the whole response is in memory
+	podURLIfNoCredential string              // the pod's URL, if omitsCredential is set
+	caller               authenticatedCaller // who logged in to the proxy
+	transportTries       int                 // how often http.Transport has tried the current send; used to stop its retries
+	responseHasPassword  bool                // the response contains the integration's password
+	cannotResendAfter417 bool                // the response is a 417 for the proxy's Expect header, and the body cannot be sent again
 }
 
 // ServeHTTP implements http.Handler.
 func (p *Proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	x := &exchange{proxy: p, request: r, normalizedPath: message.NormalizePath(r.URL.Path), body: &body{upload: newUpload(w, r)}}
+	x := &exchange{proxy: p, request: r, normalizedPath: message.NormalizePath(r.URL.Path), body: &body{upload: newIncomingBodyReader(w, r)}}
 	defer x.body.upload.close()
 	if err := x.admitAndHandle(r.Context(), w); err != nil {
 		x.fail(w, err)
@@ -174,7 +174,7 @@ func (x *exchange) checkSafeToForward() error {
 			"the host name %q is not allowed: use localhost, or start the proxy with --public-url or --login connector", r.Host)
 	}
 
-	return x.checkNoWebLogin()
+	return x.rejectWebLoginRequest()
 }
 
 // isOwnHost reports whether host is an IP address, localhost or the host of PublicURL. Rejecting other names prevents DNS rebinding,

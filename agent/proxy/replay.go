@@ -23,7 +23,7 @@ const (
 // A replay provides a request body for each attempt to send it. It keeps what was sent, as far as memory allows, so that the request can be
 // repeated after a 401 or 417. The transport reads the body in a goroutine that may outlive the attempt and the handler.
 type replay struct {
-	upload        *upload
+	upload        *incomingBodyReader
 	memory        *memoryLimiter
 	length        int64         // -1 if unknown
 	fullyBuffered bool          // the first piece is the entire body
@@ -56,8 +56,8 @@ func newReplay(b *body, m *memoryLimiter) *replay {
 	return r
 }
 
-// start ends the latest attempt and begins a new one. It returns nil if the body cannot be sent again.
-func (r *replay) start() *replayReader {
+// startNextAttempt ends the latest attempt and begins a new one. It returns nil if the body cannot be sent again.
+func (r *replay) startNextAttempt() *replayReader {
 	if r.latest != nil {
 		r.latest.close()
 		// Wait for a running Read to return. If that Read reaches the end of the upload, it writes the request's trailers, which would race
@@ -74,7 +74,7 @@ func (r *replay) start() *replayReader {
 	}
 
 	r.latest = &replayReader{replay: r, done: make(chan struct{})}
-	r.latest.mayPreventRetry = !r.fullyBuffered || (r.reserved.size > 0 && len(r.pieces[0]) > normalBuffer)
+	r.latest.mayBeTooLongToResend = !r.fullyBuffered || (r.reserved.size > 0 && len(r.pieces[0]) > normalBuffer)
 	return r.latest
 }
 
@@ -112,11 +112,11 @@ func (r *replay) freeBuffersLocked() {
 // A replayReader is the reader for one try at sending a request body. It returns the kept bytes first, and then the rest of the upload.
 type replayReader struct {
 	*replay
-	mayPreventRetry bool            // the body is longer than normalBuffer, and sending it may rule out another attempt
-	expectAnswered  <-chan struct{} // closed when the pod has answered Expect; nil if there is no answer to wait for
-	done            chan struct{}   // closed when the attempt has ended
-	// readsBlocked makes Read block until the attempt has ended. A read error would make the transport drop the rest of the response.
-	readsBlocked atomic.Bool
+	mayBeTooLongToResend bool            // the body is longer than normalBuffer, and sending it may rule out another attempt
+	expectAnswered       <-chan struct{} // closed when the pod has answered Expect; nil if there is no answer to wait for
+	done                 chan struct{}   // closed when the attempt has ended
+	// readsSuspended makes Read block until the attempt has ended. A read error would make the transport drop the rest of the response.
+	readsSuspended atomic.Bool
 
 	// The lock of the replay guards these fields.
 	pieceIndex, offsetInPiece int
@@ -129,7 +129,7 @@ func (a *replayReader) Read(p []byte) (int, error) {
 	defer func() { <-a.readLock }()
 
 	n, err := a.read(p)
-	if a.readsBlocked.Load() {
+	if a.readsSuspended.Load() {
 		<-a.done
 	}
 
@@ -148,7 +148,7 @@ func (a *replayReader) read(p []byte) (int, error) {
 
 	if room := a.reserveReplaySpace(); room != nil {
 		n, err := a.upload.Read(room[:min(len(room), len(p))])
-		a.extendReplayBuffer(n)
+		a.markBytesBuffered(n)
 		return copy(p, room[:n]), err
 	}
 
@@ -210,8 +210,8 @@ func (a *replayReader) reserveReplaySpace() []byte {
 	return a.pieces[a.pieceIndex][a.offsetInPiece:cap(a.pieces[a.pieceIndex])]
 }
 
-// extendReplayBuffer adds n bytes of the room that reserveReplaySpace returned to the last piece.
-func (a *replayReader) extendReplayBuffer(n int) {
+// markBytesBuffered adds n bytes of the room that reserveReplaySpace returned to the last piece.
+func (a *replayReader) markBytesBuffered(n int) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.pieces != nil {
@@ -261,11 +261,11 @@ func (a *replayReader) close() {
 	if !a.ended && (a.noMoreAttempts || (a.fullyBuffered && a.reserved.size > 0 && a.hasReadAllPieces() && !a.memory.tryMarkReclaimable(a.replay))) {
 		a.freeBuffersLocked()
 	}
-	a.end()
+	a.failLaterReads()
 }
 
-// end makes later calls of Read fail. The caller must hold a.mu.
-func (a *replayReader) end() {
+// failLaterReads makes later calls of Read fail. The caller must hold a.mu.
+func (a *replayReader) failLaterReads() {
 	if !a.ended {
 		a.ended = true
 		close(a.done)

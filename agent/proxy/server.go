@@ -61,7 +61,7 @@ func (s *Server) CheckVaultAccess(ctx context.Context) error {
 
 	if err == nil && s.loginCache != nil {
 		login := s.loginCache.get(ctx, clock.Monotonic())
-		if err = login.err; login.serverURL != "" && login.serverURL == credential.ServerURL {
+		if err = login.vaultReadErr; login.serverURL != "" && login.serverURL == credential.ServerURL {
 			s.log.Warn("applications log in to the proxy with the Oracle password, which each rotation changes: set proxy_url for the integration")
 		}
 	}

@@ -60,8 +60,8 @@ func (x *exchange) admitIfInSession(ctx context.Context) (bool, error) {
 	}
 
 	login := p.loginCache.getOrRefresh(ctx)
-	if login.err != nil {
-		return false, login.err
+	if login.vaultReadErr != nil {
+		return false, login.vaultReadErr
 	}
 
 	serverURL := s.serverURL
@@ -85,7 +85,7 @@ func (x *exchange) admitIfInSession(ctx context.Context) (bool, error) {
 
 	p.sessions.use(s)
 	x.omitsCredential = true
-	x.noCredentialServerURL = serverURL
+	x.podURLIfNoCredential = serverURL
 	return true, x.stripConnectorPassword(login)
 }
 
@@ -148,7 +148,7 @@ func (x *exchange) warnOfSecureCookie(response *http.Response) {
 
 // An applicationSession is a session that a program opened through this proxy.
 type applicationSession struct {
-	caller    caller
+	caller    authenticatedCaller
 	serverURL string
 	keys      []sessionKey
 
@@ -213,7 +213,7 @@ func (t *sessionTable) add(s *applicationSession, ids []secret.Value) {
 		s.keys = append(s.keys, key)
 		t.byKey[key] = s
 	}
-	t.addToGroupList(s)
+	t.addToEvictionGroup(s)
 }
 
 // use marks s as the most recently used session.
@@ -221,9 +221,9 @@ func (t *sessionTable) use(s *applicationSession) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if s.place != nil {
-		t.removeFromGroupList(s)
+		t.removeFromEvictionGroup(s)
 		s.evictionGroup.wasResumed = true
-		t.addToGroupList(s)
+		t.addToEvictionGroup(s)
 	}
 }
 
@@ -246,9 +246,9 @@ func (t *sessionTable) clear() {
 }
 
 // remove deletes s and its keys, except keys that a newer session has taken over. The caller must hold t.mu, as must callers of
-// addToGroupList and removeFromGroupList.
+// addToEvictionGroup and removeFromEvictionGroup.
 func (t *sessionTable) remove(s *applicationSession) {
-	t.removeFromGroupList(s)
+	t.removeFromEvictionGroup(s)
 	for _, key := range s.keys {
 		if t.byKey[key] == s {
 			delete(t.byKey, key)
@@ -256,7 +256,7 @@ func (t *sessionTable) remove(s *applicationSession) {
 	}
 }
 
-func (t *sessionTable) addToGroupList(s *applicationSession) {
+func (t *sessionTable) addToEvictionGroup(s *applicationSession) {
 	if t.groups[s.evictionGroup] == nil {
 		t.groups[s.evictionGroup] = list.New()
 	}
@@ -264,7 +264,7 @@ func (t *sessionTable) addToGroupList(s *applicationSession) {
 	t.count++
 }
 
-func (t *sessionTable) removeFromGroupList(s *applicationSession) {
+func (t *sessionTable) removeFromEvictionGroup(s *applicationSession) {
 	group := t.groups[s.evictionGroup]
 	group.Remove(s.place)
 	if group.Len() == 0 {

@@ -19,11 +19,11 @@ func (p *Proxy) isOwnURL(r *http.Request) bool {
 	if r.URL.Hostname() == "" || r.URL.User != nil {
 		return false
 	}
-	return p.isPublicURL(r.URL) || targetsListenAddress(r)
+	return p.isOwnPublicOrigin(r.URL) || targetsListenAddress(r)
 }
 
-// isPublicURL reports whether target has the scheme, host and port of the proxy's public URL.
-func (p *Proxy) isPublicURL(target *url.URL) bool {
+// isOwnPublicOrigin reports whether target has the scheme, host and port of the proxy's public URL.
+func (p *Proxy) isOwnPublicOrigin(target *url.URL) bool {
 	public, err := url.Parse(p.options.Config.PublicURL)
 	if err != nil {
 		return false

@@ -90,8 +90,8 @@ func (u bodyAddingTransport) RoundTrip(r *http.Request) (*http.Response, error) 
 	return response, nil
 }
 
-// loginEvidenceFacts returns the facts about the request that package client needs to judge from the response whether Oracle accepted the login.
-func (x *exchange) loginEvidenceFacts() *evidence.Sender {
+// factsForJudgingLogin returns the facts about the request that package client needs to judge from the response whether Oracle accepted the login.
+func (x *exchange) factsForJudgingLogin() *evidence.Sender {
 	return &evidence.Sender{BodyLogin: x.body.soap != nil && x.body.soap.BodyLogin, Decompress: decompress}
 }
 

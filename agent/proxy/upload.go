@@ -24,9 +24,9 @@ const (
 	chunkStep = 1 << 10
 )
 
-// An upload reads a request body from the program, with a time limit for each read. The transport reads it in a goroutine that
+// An incomingBodyReader reads a request body from the program, with a time limit for each read. The transport reads it in a goroutine that
 // may outlive the handler.
-type upload struct {
+type incomingBodyReader struct {
 	body       io.Reader
 	length     int64 // -1 if unknown
 	controller *http.ResponseController
@@ -40,8 +40,8 @@ type upload struct {
 	closed bool
 }
 
-func newUpload(w http.ResponseWriter, r *http.Request) *upload {
-	u := &upload{
+func newIncomingBodyReader(w http.ResponseWriter, r *http.Request) *incomingBodyReader {
+	u := &incomingBodyReader{
 		body:       r.Body,
 		length:     r.ContentLength,
 		controller: http.NewResponseController(w),
@@ -57,7 +57,7 @@ func newUpload(w http.ResponseWriter, r *http.Request) *upload {
 }
 
 // Read implements io.Reader.
-func (u *upload) Read(p []byte) (n int, err error) {
+func (u *incomingBodyReader) Read(p []byte) (n int, err error) {
 	u.readLock <- struct{}{}
 	defer func() { <-u.readLock }()
 	for more := true; more; {
@@ -71,14 +71,14 @@ func (u *upload) Read(p []byte) (n int, err error) {
 }
 
 // limitReadBuffer returns the part of p that one read of the body may fill.
-func (u *upload) limitReadBuffer(p []byte) []byte {
+func (u *incomingBodyReader) limitReadBuffer(p []byte) []byte {
 	if u.length < 0 && !u.http2 {
 		return p[:min(len(p), chunkStep)]
 	}
 	return p
 }
 
-func (u *upload) readWithTimeout(p []byte) (int, error) {
+func (u *incomingBodyReader) readWithTimeout(p []byte) (int, error) {
 	if err := u.setErrorAndDeadline(nil, clock.Monotonic().Add(stallLimit)); err != nil {
 		return 0, err
 	}
@@ -101,7 +101,7 @@ func (u *upload) readWithTimeout(p []byte) (int, error) {
 }
 
 // setErrorAndDeadline sets the read deadline and records err, unless an error is already recorded. It returns the recorded error.
-func (u *upload) setErrorAndDeadline(err error, deadline time.Time) error {
+func (u *incomingBodyReader) setErrorAndDeadline(err error, deadline time.Time) error {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if u.closed && u.err == nil {
@@ -115,14 +115,14 @@ func (u *upload) setErrorAndDeadline(err error, deadline time.Time) error {
 }
 
 // complete reports whether the whole body has arrived.
-func (u *upload) complete() bool {
+func (u *incomingBodyReader) complete() bool {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	return errors.Is(u.err, io.EOF)
 }
 
 // failure returns the error that ended the upload early, or nil.
-func (u *upload) failure() error {
+func (u *incomingBodyReader) failure() error {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if errors.Is(u.err, io.EOF) {
@@ -132,7 +132,7 @@ func (u *upload) failure() error {
 }
 
 // close makes later calls of Read fail, and interrupts a running one.
-func (u *upload) close() {
+func (u *incomingBodyReader) close() {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if !u.closed && !errors.Is(u.err, io.EOF) {
@@ -143,7 +143,7 @@ func (u *upload) close() {
 
 // drainInBackground reads and drops the rest of the body while the response is being written, because many programs read nothing until their upload
 // is complete. It starts when the channel unused is closed, or at once if unused is nil. The handler must call wait before it returns.
-func (u *upload) drainInBackground(unused <-chan struct{}) (wait func()) {
+func (u *incomingBodyReader) drainInBackground(unused <-chan struct{}) (wait func()) {
 	if u.complete() {
 		return func() {}
 	}
@@ -165,7 +165,7 @@ func (u *upload) drainInBackground(unused <-chan struct{}) (wait func()) {
 
 // drain reads and drops the body until it ends or stalls. It does so even if Read has already failed, because a program may resume its
 // upload after a long pause.
-func (u *upload) drain() {
+func (u *incomingBodyReader) drain() {
 	limit := stallLimit
 	if u.http2 {
 		limit = streamStallLimit

@@ -62,7 +62,7 @@ func (m Message) expiryText() string {
 	if m.Expiry == nil || m.HideExpiry {
 		return ""
 	}
-	return displayTime(*m.Expiry) + account.OrEarlier(m.ExpiryFromAssumedAge)
+	return displayTime(*m.Expiry) + account.OrEarlierSuffix(m.ExpiryFromAssumedAge)
 }
 
 func (m Message) severityText() string {

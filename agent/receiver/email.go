@@ -82,7 +82,7 @@ func (e *email) Probe(ctx context.Context) error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 
-	accepted, refused, err := e.deliver(ctx, envelope{from: e.from.Address, to: e.recipientsExcept(nil)})
+	accepted, refused, err := e.deliver(ctx, outgoingMail{from: e.from.Address, to: e.recipientsExcept(nil)})
 	if err == nil && len(accepted) == 0 {
 		err = recipientsError(0, refused, 0)
 	}
@@ -105,7 +105,7 @@ func (e *email) recipientsExcept(reached []string) []string {
 
 // deliver sends m with the receiver's credential and a time limit. It returns the recipients that the server accepted, and the server's
 // replies for the other recipients. The error is a *RefusedError if the server refused another step, such as the login.
-func (e *email) deliver(ctx context.Context, m envelope) (reached []string, refused []*replyError, err error) {
+func (e *email) deliver(ctx context.Context, m outgoingMail) (reached []string, refused []*smtpReplyError, err error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
@@ -115,7 +115,7 @@ func (e *email) deliver(ctx context.Context, m envelope) (reached []string, refu
 	}
 
 	reached, refused, err = e.server.deliver(ctx, login, m)
-	if reply, is := errors.AsType[*replyError](err); is {
+	if reply, is := errors.AsType[*smtpReplyError](err); is {
 		if reply.step == stepLogin && reply.permanent() {
 			e.refusedPassword = login.password
 			e.refusedAt = clock.Monotonic()
@@ -133,7 +133,7 @@ func (e *email) sendToRemaining(ctx context.Context, m Message) error {
 		return id != m.ID && time.Since(p.firstDeliveredAt) > account.Day
 	})
 	done := e.partialDeliveries[m.ID]
-	reached, refused, err := e.deliver(ctx, envelope{
+	reached, refused, err := e.deliver(ctx, outgoingMail{
 		from:    e.from.Address,
 		to:      e.recipientsExcept(done.deliveredTo),
 		content: e.compose(m),
@@ -168,7 +168,7 @@ func (e *email) credential(ctx context.Context) (login smtpCredential, err error
 
 // passwordUnlessRefused returns the content of password_file, unless the server has refused it within loginPause.
 func (e *email) passwordUnlessRefused() (secret.Value, error) {
-	password, err := readLine(e.cfg.PasswordFile, "password")
+	password, err := readSecretLine(e.cfg.PasswordFile, "password")
 	switch {
 	case err != nil:
 		return secret.Value{}, err
@@ -181,7 +181,7 @@ func (e *email) passwordUnlessRefused() (secret.Value, error) {
 
 // recipientsError returns the error for a delivery in which the server refused recipients, or nil if it refused none. The argument reached
 // is the number of recipients that have the message, and waited is the time since the first of them got it.
-func recipientsError(reached int, refused []*replyError, waited time.Duration) error {
+func recipientsError(reached int, refused []*smtpReplyError, waited time.Duration) error {
 	if len(refused) == 0 {
 		return nil
 	}

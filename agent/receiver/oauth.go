@@ -21,7 +21,7 @@ import (
 // fetchToken asks token_url for an access token, with the client credentials grant of RFC 6749. It never quotes an error of the OAuth
 // library, because such an error may contain the response's body.
 func fetchToken(ctx context.Context, client *http.Client, cfg config.Receiver) (secret.Value, error) {
-	clientSecret, err := readLine(cfg.ClientSecretFile, "client secret")
+	clientSecret, err := readSecretLine(cfg.ClientSecretFile, "client secret")
 	if err != nil {
 		return secret.Value{}, err
 	}

@@ -42,8 +42,8 @@ func (s *httpReceiver) address() (secret.Value, error) {
 	return secret.New(address.String()), nil
 }
 
-// readLine returns the secret in a file that must hold one line. The error calls the secret by the name in what, such as "password".
-func readLine(path, what string) (secret.Value, error) {
+// readSecretLine returns the secret in a file that must hold one line. The error calls the secret by the name in what, such as "password".
+func readSecretLine(path, what string) (secret.Value, error) {
 	line, err := config.ReadSecret(path)
 	if err != nil {
 		return secret.Value{}, err

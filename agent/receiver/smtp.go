@@ -41,8 +41,8 @@ func newSMTPServer(cfg config.Receiver) smtpServer {
 	}
 }
 
-// envelope is a message with the bare addresses of its sender and recipients.
-type envelope struct {
+// outgoingMail is a message with the bare addresses of its sender and recipients.
+type outgoingMail struct {
 	from    string
 	to      []string
 	content io.WriterTo // nil to test the delivery without sending a message
@@ -59,7 +59,7 @@ func (c limitedConn) Read(p []byte) (int, error) { return c.reader.Read(p) }
 // deliver sends one message. It returns the recipients for whom the server accepted the message, and the server's replies for the refused
 // recipients. After an error both lists are empty. The error is a *replyError if the server refused a step. If m has no content, deliver
 // ends the session before DATA, and returns the recipients that the server accepted.
-func (s smtpServer) deliver(ctx context.Context, login smtpCredential, m envelope) (reached []string, refused []*replyError, err error) {
+func (s smtpServer) deliver(ctx context.Context, login smtpCredential, m outgoingMail) (reached []string, refused []*smtpReplyError, err error) {
 	conn, err := s.dial(ctx, "tcp", s.address)
 	if err != nil {
 		return nil, nil, transportError(err)
@@ -146,7 +146,7 @@ func greetingName(host string, local net.Addr) string {
 }
 
 // transfer sends the message to those recipients that the server accepts.
-func (d *smtpSession) transfer(m envelope) (reached []string, refused []*replyError, err error) {
+func (d *smtpSession) transfer(m outgoingMail) (reached []string, refused []*smtpReplyError, err error) {
 	d.step = stepSender
 	if err := d.client.Mail("<" + m.from + ">"); err != nil {
 		return nil, nil, err

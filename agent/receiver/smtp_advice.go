@@ -9,13 +9,13 @@ const (
 
 // tokenExpired reports whether Microsoft 365 refused a token that has expired or is about to. A retry can succeed, because each attempt
 // fetches a new token.
-func (e *replyError) tokenExpired() bool {
+func (e *smtpReplyError) tokenExpired() bool {
 	return e.usesOAuth && (e.enhancedCode == "5.7.142" || e.enhancedCode == "5.7.143")
 }
 
 // enhancedCodeAdvice returns what the operator should do about a status code of Microsoft 365, which can come at any step. It returns "" for
 // other codes.
-func (e *replyError) enhancedCodeAdvice() string {
+func (e *smtpReplyError) enhancedCodeAdvice() string {
 	switch {
 	case e.tokenExpired():
 		return "the token has expired or is about to, so the agent tries again by itself with a new one"
@@ -35,7 +35,7 @@ func (e *replyError) enhancedCodeAdvice() string {
 }
 
 // advice returns what the operator should do about the reply.
-func (e *replyError) advice() string {
+func (e *smtpReplyError) advice() string {
 	if advice := e.enhancedCodeAdvice(); advice != "" {
 		return advice
 	}

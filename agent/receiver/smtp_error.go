@@ -25,8 +25,8 @@ const (
 	stepMessage   smtpStep = "the message"
 )
 
-// replyError is a reply with which a mail server refused a step.
-type replyError struct {
+// smtpReplyError is a reply with which a mail server refused a step.
+type smtpReplyError struct {
 	step         smtpStep
 	recipient    string // set for stepRecipient
 	code         int
@@ -35,20 +35,20 @@ type replyError struct {
 	usesOAuth    bool   // the receiver logs in with OAuth
 }
 
-func (e *replyError) Error() string {
+func (e *smtpReplyError) Error() string {
 	return fmt.Sprintf("the mail server refused %s (%s)", e.step, e.codeAndText())
 }
 
-func (e *replyError) codeAndText() string {
+func (e *smtpReplyError) codeAndText() string {
 	return strings.TrimSpace(strconv.Itoa(e.code) + " " + e.text)
 }
 
 // permanent reports whether a retry would get the same reply. A 4xx code and an expired token are temporary. Every other reply is
 // permanent, including an unexpected 2xx or 3xx.
-func (e *replyError) permanent() bool { return e.code/100 != 4 && !e.tokenExpired() }
+func (e *smtpReplyError) permanent() bool { return e.code/100 != 4 && !e.tokenExpired() }
 
 // toRefusedError returns the reply as a *RefusedError with advice.
-func (e *replyError) toRefusedError() *RefusedError {
+func (e *smtpReplyError) toRefusedError() *RefusedError {
 	return &RefusedError{Permanent: e.permanent(), text: e.Error() + ": " + e.advice()}
 }
 
@@ -56,13 +56,13 @@ var enhancedStatus = regexp.MustCompile(`^[245]\.[0-9]{1,3}\.[0-9]{1,3}\b`)
 
 // replyError returns the error for a reply that refuses the current step. It drops the reply's text if the text contains the credential in
 // any form in which it was sent.
-func (d *smtpSession) replyError(reply *textproto.Error) *replyError {
+func (d *smtpSession) replyError(reply *textproto.Error) *smtpReplyError {
 	text := excerptUnlessSecret(reply.Msg, d.secretsToHide())
 	if d.step == stepLogin && reply.Code < 530 && reply.Code >= 500 { // a syntax error may quote a part of the command
 		text = ""
 	}
 
-	return &replyError{
+	return &smtpReplyError{
 		step:         d.step,
 		code:         reply.Code,
 		enhancedCode: enhancedStatus.FindString(reply.Msg),

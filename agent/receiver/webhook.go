@@ -31,18 +31,18 @@ func eventType(kind MessageKind) string {
 
 // cloudEvent is a CloudEvent in its structured JSON form (CloudEvents 1.0, JSON event format).
 type cloudEvent struct {
-	SpecVersion     string    `json:"specversion"`
-	ID              string    `json:"id"`
-	Source          string    `json:"source"`
-	Type            string    `json:"type"`
-	Subject         string    `json:"subject,omitempty"`
-	Time            string    `json:"time,omitempty"`
-	DataContentType string    `json:"datacontenttype"`
-	Data            eventData `json:"data"`
+	SpecVersion     string           `json:"specversion"`
+	ID              string           `json:"id"`
+	Source          string           `json:"source"`
+	Type            string           `json:"type"`
+	Subject         string           `json:"subject,omitempty"`
+	Time            string           `json:"time,omitempty"`
+	DataContentType string           `json:"datacontenttype"`
+	Data            webhookEventData `json:"data"`
 }
 
-// eventData is the data of an event. Its field names match those of the engine's status.
-type eventData struct {
+// webhookEventData is the data of an event. Its field names match those of the engine's status.
+type webhookEventData struct {
 	Kind          MessageKind   `json:"kind"`
 	ProblemKey    string        `json:"key"`
 	Severity      string        `json:"severity"`
@@ -97,7 +97,7 @@ func newEvent(m Message) cloudEvent {
 		Subject:         m.mountAndName(),
 		Time:            rfc3339(m.Time),
 		DataContentType: "application/json",
-		Data: eventData{
+		Data: webhookEventData{
 			Kind:            m.Kind,
 			ProblemKey:      percentEncodeID(m.ProblemKey),
 			Severity:        string(m.Severity),

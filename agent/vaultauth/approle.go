@@ -87,7 +87,7 @@ func (a *approleLogin) secretID(ctx context.Context, client *api.Client) (secret
 // unwrapFailure returns the error for a wrapping token that yielded no secret ID. Such a token works only once, so if it was already
 // used, someone else may have stolen the secret ID.
 func (a *approleLogin) unwrapFailure(err error) error {
-	if unavailable := cmp.Or(AsOutage(err), serverFailure(err)); unavailable != nil {
+	if unavailable := cmp.Or(AsOutage(err), failureFromStatus500(err)); unavailable != nil {
 		return unavailable
 	}
 	text := "the wrapped secret ID in " + a.auth.SecretIDFile + " could not be unwrapped, because it has expired or was already unwrapped: put a new one there"

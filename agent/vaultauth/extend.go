@@ -7,9 +7,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// EnsureTokenLasts asks Vault to keep the token valid for at least d. If the token expires sooner, and Run can neither renew nor replace
-// it, EnsureTokenLasts returns its expiry time. Otherwise it returns zero. It must be called after Login and before Run.
-func (s *Session) EnsureTokenLasts(ctx context.Context, d time.Duration) time.Time {
+// ExtendOrReportExpiry asks Vault to keep the token valid for at least d. If the token expires sooner, and Run can neither renew nor replace
+// it, ExtendOrReportExpiry returns its expiry time. Otherwise it returns zero. It must be called after Login and before Run.
+func (s *Session) ExtendOrReportExpiry(ctx context.Context, d time.Duration) time.Time {
 	current := *s.currentToken()
 	canLogInAgain := !s.method.usesSuppliedToken
 	if canLogInAgain || current.renewedElsewhere(s.method) {

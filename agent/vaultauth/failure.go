@@ -94,9 +94,9 @@ func MayBeAuditFailure(err error) bool {
 const AuditAdvice = "usually no audit device could record the request or the response, because it is full, unavailable, or writes to syslog, " +
 	"which rejects large entries: check Vault's log, and add an audit device of type file"
 
-// serverFailure returns a Failure if Vault answered a login or a token renewal with 500, and nil otherwise. That status says nothing about
+// failureFromStatus500 returns a Failure if Vault answered a login or a token renewal with 500, and nil otherwise. That status says nothing about
 // the credentials or the token.
-func serverFailure(err error) *Failure {
+func failureFromStatus500(err error) *Failure {
 	var response *api.ResponseError
 	if !errors.As(err, &response) || response.StatusCode != http.StatusInternalServerError {
 		return nil

@@ -78,9 +78,9 @@ const (
 // A Pacer retries requests that a rate limit quota has refused. After a refusal, all its callers pause together and then take turns, so
 // that none of them starves.
 type Pacer struct {
-	maxWait         time.Duration
-	onPause         func()
-	senderSemaphore chan struct{} // held by the caller that sends next
+	maxWait        time.Duration
+	onPause        func()
+	nextSenderLock chan struct{} // held by the caller that sends next
 
 	mu                sync.Mutex
 	nextRequestAt     time.Time // earliest time of the next request
@@ -91,7 +91,7 @@ type Pacer struct {
 
 // NewPacer returns a Pacer that lets a request wait for at most maxWait. If onPause is not nil, it is called when a pause begins.
 func NewPacer(maxWait time.Duration, onPause func()) *Pacer {
-	return &Pacer{maxWait: maxWait, onPause: onPause, senderSemaphore: make(chan struct{}, 1)}
+	return &Pacer{maxWait: maxWait, onPause: onPause, nextSenderLock: make(chan struct{}, 1)}
 }
 
 // Do calls send until it returns anything but a QuotaError. It returns a QuotaError if the request cannot be sent in time.
@@ -130,8 +130,8 @@ func (p *Pacer) Do(ctx context.Context, send func() error) error {
 // wait waits for the caller's turn. It returns false as soon as it is clear that ctx ends first.
 func (p *Pacer) wait(ctx context.Context) bool {
 	select {
-	case p.senderSemaphore <- struct{}{}:
-		defer func() { <-p.senderSemaphore }()
+	case p.nextSenderLock <- struct{}{}:
+		defer func() { <-p.nextSenderLock }()
 	case <-ctx.Done():
 		return false
 	}

@@ -34,9 +34,9 @@ type Session struct {
 	pacer           *Pacer
 	envNote         string // tells the user in login errors whether VAULT_ or BAO_ environment variables were used
 
-	mu      sync.Mutex
-	token   *token
-	failure error // why there is no valid token
+	mu         sync.Mutex
+	token      *token
+	noTokenErr error // why there is no valid token
 }
 
 // token is a Vault token with its lifetime.
@@ -84,7 +84,7 @@ func NewWithTransport(cfg config.Vault, logger hclog.Logger, wrap func(http.Roun
 		authClient:      authClient,
 		closeIdle:       closeIdle,
 		forbiddenSignal: make(chan struct{}, 1),
-		failure:         errNoLogin,
+		noTokenErr:      errNoLogin,
 		envNote:         envNote,
 		pacer:           NewPacer(0, nil),
 	}, nil
@@ -100,8 +100,8 @@ func (s *Session) SetQuotaWait(maxWait time.Duration, onPause func()) {
 func (s *Session) Client() (*api.Client, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.token == nil || (s.failure != nil && s.token.expired(clock.Monotonic())) {
-		return nil, s.failure
+	if s.token == nil || (s.noTokenErr != nil && s.token.expired(clock.Monotonic())) {
+		return nil, s.noTokenErr
 	}
 	return s.client, nil
 }
@@ -175,7 +175,7 @@ func (s *Session) Login(ctx context.Context) error {
 	defer s.mu.Unlock()
 
 	s.token = current
-	s.failure = nil
+	s.noTokenErr = nil
 	s.client.SetToken(current.value.Reveal())
 	return nil
 }
@@ -187,7 +187,7 @@ func (s *Session) recordLoginFailure(failure *Failure) error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.failure = failure
+	s.noTokenErr = failure
 	return failure
 }
 
@@ -214,7 +214,7 @@ func (s *Session) toFailure(err error) *Failure {
 	if unavailable := AsOutage(err); unavailable != nil {
 		return unavailable
 	}
-	if failure := serverFailure(err); failure != nil {
+	if failure := failureFromStatus500(err); failure != nil {
 		return failure
 	}
 	// A body that is not Vault's JSON comes from another server. The text "404 page not found" causes a type error instead of a syntax
@@ -262,6 +262,6 @@ func (s *Session) discardToken() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.token = nil
-	s.failure = &Failure{Reason: Refused, Text: "the agent's Vault token is no longer valid: the agent logs in again"}
+	s.noTokenErr = &Failure{Reason: Refused, Text: "the agent's Vault token is no longer valid: the agent logs in again"}
 	s.client.ClearToken()
 }

@@ -28,13 +28,13 @@ func (t *tokenLogin) Login(ctx context.Context, client *api.Client) (*api.Secret
 		return nil, err
 	}
 
-	found, err := lookUp(ctx, client, token)
+	found, err := lookUpToken(ctx, client, token)
 	var response *api.ResponseError
 	switch {
 	case err == nil:
-	case token.IsZero() && AsOutage(err) == nil && serverFailure(err) == nil && errors.As(err, &response):
+	case token.IsZero() && AsOutage(err) == nil && failureFromStatus500(err) == nil && errors.As(err, &response):
 		return nil, t.cliSource.noTokenFailure(err)
-	case token.IsZero() || !lookupDenied(err): // fail, unless the token merely lacks the permission to look itself up
+	case token.IsZero() || !mayLackPermission(err): // fail, unless the token merely lacks the permission to look itself up
 		return nil, err
 	}
 
@@ -58,8 +58,8 @@ type tokenInfo struct {
 	Renewable bool `json:"renewable"`
 }
 
-// lookUp calls lookup-self with token, and clears the client's token afterwards.
-func lookUp(ctx context.Context, client *api.Client, token secret.Value) (tokenInfo, error) {
+// lookUpToken calls lookup-self with token, and clears the client's token afterwards.
+func lookUpToken(ctx context.Context, client *api.Client, token secret.Value) (tokenInfo, error) {
 	client.SetToken(token.Reveal())
 	defer client.ClearToken()
 
@@ -93,8 +93,8 @@ func tokenGone(err error) bool {
 	return denied && (strings.Contains(ErrorResponseText(response), "invalid token") || strings.Contains(ErrorResponseText(response), "bad token"))
 }
 
-// lookupDenied reports whether err is a 403 other than "invalid token" or "bad token". The token may then merely lack a permission.
-func lookupDenied(err error) bool {
+// mayLackPermission reports whether err is a 403 other than "invalid token" or "bad token". The token may then merely lack a permission.
+func mayLackPermission(err error) bool {
 	_, denied := asForbiddenResponse(err)
 	return denied && !tokenGone(err)
 }

@@ -102,7 +102,7 @@ func (w *tokenWatcher) renew(ctx context.Context) tokenEndReason {
 
 	response, err := w.authClient.Auth().Token().RenewTokenAsSelfWithContext(ctx, current.value.Reveal(), 0)
 	now := clock.Monotonic()
-	outage := cmp.Or(AsOutage(err), serverFailure(err))
+	outage := cmp.Or(AsOutage(err), failureFromStatus500(err))
 
 	switch {
 	case outage != nil:
@@ -132,7 +132,7 @@ func (w *tokenWatcher) renew(ctx context.Context) tokenEndReason {
 
 // refreshTTL looks up the TTL of a token that another program renews. The token is kept if Vault does not answer.
 func (w *tokenWatcher) refreshTTL(ctx context.Context) tokenEndReason {
-	found, err := lookUp(ctx, w.authClient, w.currentToken().value)
+	found, err := lookUpToken(ctx, w.authClient, w.currentToken().value)
 	if tokenGone(err) {
 		return endRevoked
 	}
@@ -167,11 +167,11 @@ func (w *tokenWatcher) handleDenial(ctx context.Context) tokenEndReason {
 	}
 
 	w.lastLookupAfter403 = now
-	found, err := lookUp(ctx, w.authClient, w.currentToken().value)
+	found, err := lookUpToken(ctx, w.authClient, w.currentToken().value)
 	switch {
 	case tokenGone(err):
 		return endRevoked
-	case lookupDenied(err):
+	case mayLackPermission(err):
 		return w.handleDeniedLookup(now)
 	case err == nil && !w.denialLogged:
 		w.denialLogged = true

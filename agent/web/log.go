@@ -8,16 +8,16 @@ import (
 )
 
 // slogger adapts an hclog.Logger for libraries that use log/slog.
-func slogger(log hclog.Logger) *slog.Logger { return slog.New(logHandler{log}) }
+func slogger(log hclog.Logger) *slog.Logger { return slog.New(slogToHclogHandler{log}) }
 
-// logHandler forwards slog records to hclog. It ignores groups, which no caller uses.
-type logHandler struct{ log hclog.Logger }
+// slogToHclogHandler forwards slog records to hclog. It ignores groups, which no caller uses.
+type slogToHclogHandler struct{ log hclog.Logger }
 
-func (h logHandler) Enabled(_ context.Context, level slog.Level) bool {
+func (h slogToHclogHandler) Enabled(_ context.Context, level slog.Level) bool {
 	return levelOf(level) >= h.log.GetLevel()
 }
 
-func (h logHandler) Handle(_ context.Context, line slog.Record) error {
+func (h slogToHclogHandler) Handle(_ context.Context, line slog.Record) error {
 	var args []any
 	line.Attrs(func(a slog.Attr) bool {
 		args = append(args, a.Key, a.Value.Any())
@@ -27,15 +27,15 @@ func (h logHandler) Handle(_ context.Context, line slog.Record) error {
 	return nil
 }
 
-func (h logHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
+func (h slogToHclogHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
 	var args []any
 	for _, a := range attrs {
 		args = append(args, a.Key, a.Value.Any())
 	}
-	return logHandler{h.log.With(args...)}
+	return slogToHclogHandler{h.log.With(args...)}
 }
 
-func (h logHandler) WithGroup(string) slog.Handler { return h }
+func (h slogToHclogHandler) WithGroup(string) slog.Handler { return h }
 
 func levelOf(level slog.Level) hclog.Level {
 	switch {

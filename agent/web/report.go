@@ -20,13 +20,13 @@ const Schema = "oracle-financials.report/v1"
 
 // reportHead has the first fields of /api/v1/report. The fields integrations and notifications follow them.
 type reportHead struct {
-	Schema    string          `json:"schema"`
-	Generated time.Time       `json:"generated_time"`
-	Mounts    []reportedMount `json:"mounts"`
+	Schema    string            `json:"schema"`
+	Generated time.Time         `json:"generated_time"`
+	Mounts    []jsonReportMount `json:"mounts"`
 }
 
-// reportedMount is one mount in the report. Unknown values are omitted.
-type reportedMount struct {
+// jsonReportMount is one mount in the report. Unknown values are omitted.
+type jsonReportMount struct {
 	Mount           string                `json:"mount"`
 	Up              bool                  `json:"up"`
 	Fault           string                `json:"fault,omitempty"`
@@ -79,9 +79,9 @@ func serveReport(w http.ResponseWriter, snapshot estate.Snapshot, log hclog.Logg
 
 // encodeReportEnvelope returns the report's JSON before the first integration and after the last.
 func encodeReportEnvelope(snapshot estate.Snapshot) (before, after string, err error) {
-	head := reportHead{Schema: Schema, Generated: snapshot.Taken.UTC().Truncate(time.Second), Mounts: []reportedMount{}}
+	head := reportHead{Schema: Schema, Generated: snapshot.Taken.UTC().Truncate(time.Second), Mounts: []jsonReportMount{}}
 	for _, mount := range snapshot.Mounts {
-		reported, err := newReportedMount(mount, snapshot.Taken)
+		reported, err := newJSONReportMount(mount, snapshot.Taken)
 		if err != nil {
 			return "", "", err
 		}
@@ -100,9 +100,9 @@ func encodeReportEnvelope(snapshot estate.Snapshot) (before, after string, err e
 	return strings.TrimSuffix(string(object), "}") + `,"integrations":[`, `],"notifications":` + string(notifications) + "}", nil
 }
 
-// newReportedMount returns a mount with its directories and signers, to each of which it adds the severity.
-func newReportedMount(mount estate.Mount, now time.Time) (reportedMount, error) {
-	m := reportedMount{
+// newJSONReportMount returns a mount with its directories and signers, to each of which it adds the severity.
+func newJSONReportMount(mount estate.Mount, now time.Time) (jsonReportMount, error) {
+	m := jsonReportMount{
 		Mount:                 mount.Path,
 		Up:                    mount.Up,
 		Fault:                 mount.ReadFault,
@@ -123,7 +123,7 @@ func newReportedMount(mount estate.Mount, now time.Time) (reportedMount, error) 
 	for _, directory := range mount.Directories {
 		fields, err := newRow(mount.Path, directory.Name, directory.Raw)
 		if err != nil {
-			return reportedMount{}, err
+			return jsonReportMount{}, err
 		}
 		fields["severity"] = json.RawMessage(strconv.Quote(string(directory.Severity())))
 		m.Directories = append(m.Directories, fields)
@@ -133,7 +133,7 @@ func newReportedMount(mount estate.Mount, now time.Time) (reportedMount, error) 
 	for _, signer := range mount.Signers {
 		fields, err := newRow(mount.Path, signer.Name, signer.Raw)
 		if err != nil {
-			return reportedMount{}, err
+			return jsonReportMount{}, err
 		}
 		fields["severity"] = json.RawMessage(strconv.Quote(string(severities[signer.Name])))
 		m.Signers = append(m.Signers, fields)

@@ -77,7 +77,7 @@ func disableBasicAuth(ctx context.Context, server *http.Server) {
 	server.BaseContext = func(net.Listener) context.Context {
 		toolkit := server.Handler
 		server.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			toolkit.ServeHTTP(challengeDiscardingWriter{w}, &http.Request{})
+			toolkit.ServeHTTP(discard401Writer{w}, &http.Request{})
 			if w.Header().Get(challengeHeader) != "" {
 				w.Header().Del(challengeHeader)
 				handler.ServeHTTP(w, r)
@@ -89,25 +89,25 @@ func disableBasicAuth(ctx context.Context, server *http.Server) {
 
 const challengeHeader = "WWW-Authenticate"
 
-// A challengeDiscardingWriter is a ResponseWriter that ignores everything after a WWW-Authenticate header has been set.
-type challengeDiscardingWriter struct{ w http.ResponseWriter }
+// A discard401Writer is a ResponseWriter that ignores everything after a WWW-Authenticate header has been set.
+type discard401Writer struct{ w http.ResponseWriter }
 
-func (f challengeDiscardingWriter) challenged() bool { return f.w.Header().Get(challengeHeader) != "" }
+func (f discard401Writer) challenged() bool { return f.w.Header().Get(challengeHeader) != "" }
 
-func (f challengeDiscardingWriter) Header() http.Header {
+func (f discard401Writer) Header() http.Header {
 	if f.challenged() {
 		return http.Header{}
 	}
 	return f.w.Header()
 }
 
-func (f challengeDiscardingWriter) WriteHeader(status int) {
+func (f discard401Writer) WriteHeader(status int) {
 	if !f.challenged() {
 		f.w.WriteHeader(status)
 	}
 }
 
-func (f challengeDiscardingWriter) Write(p []byte) (int, error) {
+func (f discard401Writer) Write(p []byte) (int, error) {
 	if f.challenged() {
 		return len(p), nil
 	}

@@ -111,7 +111,7 @@ func (s *settings) changePassword(cmd *cobra.Command, args []string) error {
 
 // keepLoggedIn renews the Vault token until stop is called. It returns an error if the token would end during even a short change.
 func (c *connection) keepLoggedIn(ctx context.Context) (stop func(), err error) {
-	if end := c.session.EnsureTokenLasts(ctx, longChange); !end.IsZero() {
+	if end := c.session.ExtendOrReportExpiry(ctx, longChange); !end.IsZero() {
 		ends := "Vault token ends at " + clock.Readable(end) + " and cannot be renewed"
 		if time.Until(end) < shortChange {
 			return nil, errors.New("nothing was changed, because your " + ends + ": log in to Vault again")

@@ -123,7 +123,7 @@ func (a *notifyingAgent) Snapshot() estate.Snapshot { return a.notifier.Snapshot
 func (a *notifyingAgent) Waiting() []metrics.ReceiverBacklog {
 	var all []metrics.ReceiverBacklog
 	for _, w := range a.notifier.Backlogs() {
-		all = append(all, metrics.ReceiverBacklog{Receiver: w.Receiver, Count: w.Count, Since: w.Since})
+		all = append(all, metrics.ReceiverBacklog{Receiver: w.Receiver, Count: w.Count, WaitingOrFailingSince: w.Since})
 	}
 	return all
 }

@@ -162,7 +162,7 @@ func openProxies(
 ) ([]func(context.Context) error, error) {
 	var parts []func(context.Context) error
 	counts := metrics.NewProxyRequests()
-	opened := map[metrics.ProxiedIntegration][]metrics.Proxy{}
+	opened := map[metrics.IntegrationRef][]metrics.Proxy{}
 	for _, p := range configured {
 		for _, result := range proxy.Results() {
 			counts.WithLabelValues(p.Mount, p.Integration, string(result)) // start the counter at 0, or Prometheus would miss its first increase
@@ -174,7 +174,7 @@ func openProxies(
 			return nil, err
 		}
 
-		name := metrics.ProxiedIntegration{Mount: p.Mount, Name: p.Integration}
+		name := metrics.IntegrationRef{Mount: p.Mount, Name: p.Integration}
 		opened[name] = append(opened[name], server)
 		parts = append(parts, func(ctx context.Context) error {
 			go func() {

@@ -74,7 +74,7 @@ time stay, so a second run with the same time does only the remaining work.` + o
 			if err != nil {
 				return nil, err
 			}
-			rotator.FollowsPodRefresh = true
+			rotator.IsPodRefreshRecovery = true
 			signers := c.runTasks(ctx, rotator.SignerCheckTasks(t.selected))
 			return append(signers, rotator.RunThenInvalidatePasswords(ctx, t.selected, rotator.RecoverAfterPodRefresh, c.runTasks)...), nil
 		}),

@@ -146,7 +146,7 @@ func explainLostResponse(name oneshot.IntegrationRef, err error) error {
 	return err
 }
 
-func describeOutcome(result oneshot.Rotation) string {
+func describeOutcome(result oneshot.RotationResult) string {
 	s := result.Status
 	switch result.Outcome {
 	case oneshot.Rotated:
@@ -169,7 +169,7 @@ func describeOutcome(result oneshot.Rotation) string {
 }
 
 // rotateCode returns the exit code for the rotation of one named integration.
-func rotateCode(result oneshot.Rotation) int {
+func rotateCode(result oneshot.RotationResult) int {
 	code := output.ExitCode([]estate.Status{result.Status})
 	switch result.Outcome {
 	case oneshot.Rotated:

@@ -24,7 +24,7 @@ func TestRotateExitCode(t *testing.T) {
 		}
 
 		for i, severity := range severities {
-			result := oneshot.Rotation{Outcome: outcome, Status: estate.Status{Severity: severity}}
+			result := oneshot.RotationResult{Outcome: outcome, Status: estate.Status{Severity: severity}}
 			if got := rotateCode(result); got != codes[outcome][i] {
 				t.Errorf("%s, %s: exit code %d, want %d", outcome, severity, got, codes[outcome][i])
 			}

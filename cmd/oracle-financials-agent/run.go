@@ -88,7 +88,7 @@ func (s *settings) run(ctx context.Context) error {
 	build := buildVersion()
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(
-		metrics.New(notifying, metrics.Version{Version: build.Version, Commit: build.Commit}),
+		metrics.New(notifying, metrics.BuildInfo{Version: build.Version, Commit: build.Commit}),
 		collectors.NewGoCollector(),
 		collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
 	)

@@ -220,7 +220,7 @@ func cacheDir() string {
 
 // names resolves arguments of the form NAME or MOUNT/NAME.
 func (c *connection) names(ctx context.Context, texts []string) ([]oneshot.IntegrationRef, error) {
-	return oneshot.Resolve(ctx, c.engine, c.config.Mounts, oneshot.CorrectCase(ctx, c.engine, c.config.Mounts, texts))
+	return oneshot.Resolve(ctx, c.engine, c.config.Mounts, oneshot.CorrectIntegrationNameCase(ctx, c.engine, c.config.Mounts, texts))
 }
 
 func (s *settings) warn(format string, args ...any) {

@@ -56,11 +56,11 @@ func usedBy(statuses []estate.Status, services []estate.SignerOrDirectoryStatus)
 func (c *connection) estateOfAnswers(answers []oneshot.StatusResult) output.StatusView {
 	shown := output.StatusView{Mounts: c.config.Mounts, Namespace: c.engine.Namespace(), Now: clock.Now()}
 	for _, answer := range answers {
-		if answer.Fault != "" {
+		if answer.ErrorText != "" {
 			shown.Faults = append(shown.Faults, output.FailedRequest{
 				Mount:           answer.Mount,
 				IntegrationName: answer.Name,
-				Message:         answer.Fault,
+				Message:         answer.ErrorText,
 			})
 			continue
 		}

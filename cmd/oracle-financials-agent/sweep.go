@@ -102,16 +102,16 @@ func (s *settings) sweep(ctx context.Context, options sweepOptions) error {
 		if mount.Started {
 			answer.Progresses = append(answer.Progresses, mount.Progress)
 		}
-		fault := output.FailedRequest{Mount: mount.Mount, Message: mount.Fault}
-		if mount.Fault != "" && !slices.Contains(answer.StatusAfter.Faults, fault) {
+		fault := output.FailedRequest{Mount: mount.Mount, Message: mount.ErrorText}
+		if mount.ErrorText != "" && !slices.Contains(answer.StatusAfter.Faults, fault) {
 			answer.StatusAfter.Faults = append(answer.StatusAfter.Faults, fault)
 		}
 	}
 
 	c.printFaults(answer.StatusAfter.Faults)
 	for _, due := range answer.StatusAfter.CriticalReminders {
-		date := clock.Stamp(due.Expires) + account.OrEarlier(due.PasswordAgeAssumed)
-		c.warn("%s: %s/%s expires on %s: renew it before then, or its applications lose access", program, due.Mount, due.Name, date)
+		date := clock.Stamp(due.Expires) + account.OrEarlierSuffix(due.PasswordAgeAssumed)
+		c.warn("%s: %s/%s expires on %s: renew it before then, or its applications lose access", program, due.Mount, due.EntryName, date)
 	}
 	return finish(c.proc.out, func(w io.Writer) error { return answer.Write(w, c.format, style(w, c.proc.environ)) }, answer.StatusAfter.ExitCode())
 }

@@ -118,7 +118,7 @@ func TestAgentMetricsMatchContract(t *testing.T) {
 	described := make(chan *client.Desc)
 	go func() {
 		defer close(described)
-		metrics.New(nil, metrics.Version{}).Describe(described)
+		metrics.New(nil, metrics.BuildInfo{}).Describe(described)
 		metrics.NewProxyRequests().Describe(described)
 		metrics.NewProxyGauges(nil).Describe(described)
 	}()

@@ -55,7 +55,7 @@ func mountWith(path string, reason account.Reason, severity account.Severity, si
 func scrape(t *testing.T, source metrics.Source) map[string]string {
 	t.Helper()
 	registry := client.NewRegistry()
-	registry.MustRegister(metrics.New(source, metrics.Version{}))
+	registry.MustRegister(metrics.New(source, metrics.BuildInfo{}))
 
 	families, err := registry.Gather()
 	if err != nil {

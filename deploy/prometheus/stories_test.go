@@ -27,7 +27,7 @@ type recording struct {
 func (r *recording) add(m *mounttest.Mount) mounts {
 	data, err := json.Marshal(m.Read("report"))
 	mounttest.Must(m.T, err)
-	report, err := estate.ReadReport("m", data)
+	report, err := estate.ParseReportPage("m", data)
 	mounttest.Must(m.T, err)
 	source := mounts{estate.Mount{Path: "m"}.WithReport(report)}
 

@@ -93,7 +93,7 @@ func (p Directory) Apply(old store.DirectoryEntry, now time.Time) (DirectoryChan
 
 	// If the entry has no previous password, PreviousSetAt stores a password_set_time that was ignored as stale, so that a repetition of
 	// this write ignores that date too.
-	d.Entry.PreviousSetAt = p.PasswordSetTime.previousPasswordDate(d.Entry.PreviousSetAt, d.dateRemark)
+	d.Entry.PreviousSetAt = p.PasswordSetTime.previousSetAtAfterWrite(d.Entry.PreviousSetAt, d.dateRemark)
 
 	// Deleting a user's password needs replace_user. The error is not returned here, so that the caller can first check that the write is
 	// otherwise valid.
@@ -251,8 +251,8 @@ func (d *directoryDraft) keepEarlierPasswords() {
 	}
 
 	carried := withFallbackPasswords(d.old.Endpoint(), d.old.Passwords(), e.Endpoint(), e.Passwords(), d.now)
-	e.StoredPasswordWorked = carried.StoredPasswordWorked
-	e.AnyPasswordWorked = carried.AnyPasswordWorked
+	e.StoredPasswordEverWorked = carried.StoredPasswordEverWorked
+	e.AnyPasswordEverWorked = carried.AnyPasswordEverWorked
 	e.PreviousPassword = carried.PreviousPassword
 	e.PreviousSetAt = carried.PreviousSetAt
 	e.Candidates = carried.Candidates

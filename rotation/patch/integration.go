@@ -60,17 +60,17 @@ type IntegrationChange struct {
 	RemovesPassword        bool         // the integration keeps only token access
 	SideToRetry            account.Side // the account whose stored password is to be tried again after a refusal, or empty
 	ModulesAssumed         bool         // the write creates the integration without modules, so it gets the default module
-	Import                 bool         // the write imports an existing user; a password that Oracle has refused then needs RetryRefused
+	FromImportCommand      bool         // the write imports an existing user; a password that Oracle has refused then needs RetryRefused
 	MayTryReplacedPassword bool         // the write may try a password that a rotation has replaced; the operator confirms this with cas
 	IsPodMove              bool         // the write is part of a move, which changes the URL or CA without asking for the passwords again
 
 	PasswordDateRemark account.DateRemark // what to tell the operator about the password's date
 	StandbyDateRemark  account.DateRemark
 
-	HasNewClientSecret    bool // the client ID or its secret differs from the stored one
-	RepeatsSecret         bool // the write sends the stored client secret, and changes nothing
-	RestoresEarlierSecret bool // Vault has held the new client secret before; set by rotation.Writer
-	SecretDateRemark      account.DateRemark
+	HasNewClientSecret      bool // the client ID or its secret differs from the stored one
+	RepeatsSecret           bool // the write sends the stored client secret, and changes nothing
+	RestoresOldClientSecret bool // Vault has held the new client secret before; set by rotation.Writer
+	SecretDateRemark        account.DateRemark
 }
 
 // An integrationDraft is an IntegrationChange while the steps of Apply build it.
@@ -95,9 +95,9 @@ func (p Integration) Apply(old store.IntegrationEntry, stored account.Snapshot, 
 	for _, step := range []func() error{
 		d.applyEndpoint,
 		d.applyClient,
-		d.applyUser,
+		d.applyUsernameAndPassword,
 		d.applySettings,
-		d.applyLabels,
+		d.applyDescriptiveFields,
 		d.applyModules,
 		d.applyProbes,
 		d.applyPause,
@@ -118,14 +118,14 @@ func (p Integration) Apply(old store.IntegrationEntry, stored account.Snapshot, 
 	d.keepDirectoryDates()
 	d.updateCredentialVersion()
 	d.keepEarlierPasswords()
-	if err := d.applyFormerUsers(); err != nil {
+	if err := d.updateFormerUserList(); err != nil {
 		return IntegrationChange{}, err
 	}
 	if err := d.applyRetryRefused(); err != nil {
 		return IntegrationChange{}, err
 	}
 
-	d.MissingConfirmationErr = p.checkSameUsers(old, d.Entry)
+	d.MissingConfirmationErr = p.checkUserChangeConfirmed(old, d.Entry)
 	d.RepeatsSecret = p.Client.Secret.HasValue() && store.Unchanged(d.old, d.Entry)
 	d.warn(addressWarnings(old, d.Entry)...)
 	d.warnOfRemovedSecret()
@@ -138,15 +138,15 @@ func (p Integration) Apply(old store.IntegrationEntry, stored account.Snapshot, 
 
 // draft returns the draft that the steps of Apply start from: a copy of old, or the defaults for a new integration.
 func (p Integration) draft(old store.IntegrationEntry, now time.Time, random secret.Stored) *integrationDraft {
-	if p.DryRun && !p.IfRefused {
+	if p.DryRun && !p.ReplaceOnlyIfRefused {
 		old = p.maskPasswordsForDryRun(old, random)
 	}
-	old = p.abandonStuckRotation(old)
+	old = p.abandonRotationIfRetiring(old)
 
 	d := &integrationDraft{patch: p, old: old, now: now, freshProxyPassword: random}
-	d.Import = p.isFromImportCommand()
+	d.FromImportCommand = p.isFromImportCommand()
 	// The cas of an import is no confirmation, because an import may be repeated for months from the same outdated file.
-	d.MayTryReplacedPassword = p.CAS.HasValue() && !d.Import
+	d.MayTryReplacedPassword = p.CAS.HasValue() && !d.FromImportCommand
 	d.Entry = old.Clone()
 	if d.creates() {
 		d.ModulesAssumed = !p.Modules.HasValue()

@@ -24,8 +24,8 @@ func errInvalidUsername(field string) error {
 		"at most %d characters, and no colon, line break or surrounding space", field, maxUsername)
 }
 
-// applyUser applies username and password. Only new values are searched for invisible characters, so that stored entries keep working.
-func (d *integrationDraft) applyUser() error {
+// applyUsernameAndPassword applies username and password. Only new values are searched for invisible characters, so that stored entries keep working.
+func (d *integrationDraft) applyUsernameAndPassword() error {
 	e := &d.Entry
 	d.patch.Username.Apply(&e.Username, "")
 	if !validUsername(e.Username) {
@@ -237,8 +237,8 @@ func (d *integrationDraft) checkSecretsResent() error {
 	return err
 }
 
-// applyFormerUsers remembers the users that leave the integration, and applies forget_former_users.
-func (d *integrationDraft) applyFormerUsers() error {
+// updateFormerUserList remembers the users that leave the integration, and applies forget_former_users.
+func (d *integrationDraft) updateFormerUserList() error {
 	d.Entry = store.WithFormerUsers(d.old, d.Entry, d.now)
 	for _, username := range d.patch.ForgetFormerUsers {
 		if !d.Entry.RemoveFormerUser(username) {

@@ -22,8 +22,8 @@ type ClientSecretFields struct {
 	SecretSetTime StatedDate
 }
 
-// hasValue reports whether the write gives a value to one of the four fields that a client secret needs.
-func (p ClientSecretFields) hasValue() bool {
+// hasAnyRequiredField reports whether the write gives a value to one of the four fields that a client secret needs.
+func (p ClientSecretFields) hasAnyRequiredField() bool {
 	return p.ID.HasValue() || p.Secret.HasValue() || p.TokenURL.HasValue() || p.Scope.HasValue()
 }
 
@@ -34,7 +34,7 @@ func (d *integrationDraft) applyClient() error {
 	if p.Secret.Null {
 		e.Client = nil
 	}
-	if e.Client == nil && !p.hasValue() {
+	if e.Client == nil && !p.hasAnyRequiredField() {
 		return nil
 	}
 
@@ -65,7 +65,7 @@ func (d *integrationDraft) applyClient() error {
 	if d.HasNewClientSecret || login.DomainURL != stored.DomainURL || login.Scope != stored.Scope || e.CACert != d.old.CACert {
 		e.Client.Revision = "" // rotation.Writer generates a new random revision
 	}
-	return d.applySecretDate()
+	return d.applyClientSecretSetTime()
 }
 
 // parseClientLogin returns the login of a client in its canonical form, or an error if a field is missing or invalid.
@@ -100,12 +100,12 @@ func parseClientLogin(login store.LoginWithFieldNames) (_ store.LoginWithFieldNa
 	)
 }
 
-// applySecretDate determines when the client secret was set in Oracle, by the same rules as for a password.
-func (d *integrationDraft) applySecretDate() error {
+// applyClientSecretSetTime determines when the client secret was set in Oracle, by the same rules as for a password.
+func (d *integrationDraft) applyClientSecretSetTime() error {
 	client := d.Entry.Client
 	dateInput := account.PasswordDateInput{
 		AccountChanged: d.old.Client == nil || d.old.Username != d.Entry.Username,
-		Stored:         account.PasswordDate{SetAt: client.SetTime, Source: client.SetSource},
+		Stored:         account.PasswordDate{SetAt: client.SetTime, Source: client.SetTimeSource},
 		PreviousSetAt:  client.PreviousSetAt,
 	}
 	switch {
@@ -126,7 +126,7 @@ func (d *integrationDraft) applySecretDate() error {
 
 	date, remark := dateInput.Date(d.now)
 	client.SetTime = date.SetAt
-	client.SetSource = date.Source
+	client.SetTimeSource = date.Source
 	d.SecretDateRemark = remark
 	if remark == account.StaleIgnored {
 		d.warn("client_secret_set_time was ignored, because it is the date of an earlier secret: omit it, or send only that field")

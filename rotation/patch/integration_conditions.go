@@ -37,17 +37,17 @@ func (p Integration) checkCAS(old store.IntegrationEntry) error {
 // checkIfRefusedOption validates a write that has if_refused. Such a write must send exactly one password, for an account whose stored
 // password Oracle refuses.
 func (p Integration) checkIfRefusedOption(stored account.Snapshot) error {
-	if !p.IfRefused {
+	if !p.ReplaceOnlyIfRefused {
 		return nil
 	}
 
 	current := p.Password.HasValue()
 	standby := p.StandbyPassword.HasValue()
-	standbyRefused := stored.Standby != nil && stored.Standby.Refusal().Refused
+	standbyRefused := stored.Standby != nil && stored.Standby.Refusal().StoredPasswordRefused
 	switch {
 	case current == standby, standby && p.StandbyPassword.Value.IsZero():
 		return usererror.BadRequest("if_refused needs either password or standby_password: send one of them")
-	case current && !stored.Refusal().Refused, standby && !standbyRefused:
+	case current && !stored.Refusal().StoredPasswordRefused, standby && !standbyRefused:
 		return usererror.New(usererror.Conflict, "nothing was stored, because Oracle did not reject the stored password at its last login: "+
 			"to see the state, run `vault read MOUNT/status/%s`", p.Name)
 	case stored.Integration.Rotation.Phase != account.PhaseIdle:
@@ -59,7 +59,7 @@ func (p Integration) checkIfRefusedOption(stored account.Snapshot) error {
 // checkRequired returns an error if a required field is empty, or is missing from a new integration.
 func (p Integration) checkRequired(old store.IntegrationEntry) error {
 	creates := old.ID == ""
-	needsUser := creates && !p.Client.hasValue()
+	needsUser := creates && !p.Client.hasAnyRequiredField()
 	needsPassword := needsUser && p.Signer.Value == "" // with a signer or a client secret, the password is optional
 	switch {
 	case isCleared(p.Endpoint.URL):
@@ -106,14 +106,14 @@ func checkReadOnlyField[T comparable](name string, f Field[T], stored T) error {
 // isFromImportCommand reports whether the write comes from the agent's import command, which sends either if_refused, or cas=0 with
 // auto_rotate=false.
 func (p Integration) isFromImportCommand() bool {
-	return p.IfRefused || (p.CAS == Set(0) && p.AutoRotate == Set(false))
+	return p.ReplaceOnlyIfRefused || (p.CAS == Set(0) && p.AutoRotate == Set(false))
 }
 
 // applyRetryRefused handles a write with if_refused that sends the stored password again, although Oracle has refused it. With
 // retry_refused, it sets SideToRetry to that password's account. Without, it returns ErrRefusedBefore.
 func (d *integrationDraft) applyRetryRefused() error {
 	switch {
-	case !d.patch.IfRefused, d.HasNewPassword, d.HasNewStandbyLogin:
+	case !d.patch.ReplaceOnlyIfRefused, d.HasNewPassword, d.HasNewStandbyLogin:
 	case !d.patch.RetryRefused:
 		return ErrRefusedBefore
 	case d.patch.Password.HasValue(): // checkIfRefusedOption has ensured that only one of password and standby_password is sent

@@ -30,7 +30,7 @@ func (d *integrationDraft) applyProxy() error {
 	case e.Username == d.old.Username:
 	case hasClient && d.old.ProxyURL != "":
 		// Adding, changing or removing a client secret must not change the user name with which connectors log in to the proxy.
-		e.ProxyUsername = d.old.ProxyLogin().Username
+		e.ProxyUsername = d.old.AgentProxyLogin().Username
 	default: // the proxy's login takes the integration's new user name
 		e.ProxyUsername = ""
 	}

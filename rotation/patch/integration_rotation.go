@@ -8,9 +8,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// abandonStuckRotation returns old with its rotation abandoned, if the rotation is unverified or unresolved and the write removes the
+// abandonRotationIfRetiring returns old with its rotation abandoned, if the rotation is unverified or unresolved and the write removes the
 // password. Such a rotation could never finish after Oracle ends password logins.
-func (p Integration) abandonStuckRotation(old store.IntegrationEntry) store.IntegrationEntry {
+func (p Integration) abandonRotationIfRetiring(old store.IntegrationEntry) store.IntegrationEntry {
 	phase := old.Rotation.Phase()
 	stuck := phase == account.PhaseUnverified || phase == account.PhaseUnresolved
 	if stuck && p.Password.Null {
@@ -69,7 +69,7 @@ func (d *integrationDraft) keepEarlierPasswords() {
 	}
 
 	e.PasswordsEntry = withFallbackPasswords(d.old.Endpoint(), d.old.PasswordsEntry, e.Endpoint(), e.PasswordsEntry, d.now)
-	e.PreviousSetAt = d.patch.PasswordSetTime.previousPasswordDate(e.PreviousSetAt, d.PasswordDateRemark)
+	e.PreviousSetAt = d.patch.PasswordSetTime.previousSetAtAfterWrite(e.PreviousSetAt, d.PasswordDateRemark)
 	if e.Standby != nil {
 		e.Standby = new(withFallbackPasswords(d.old.Endpoint(), d.oldStandby(), e.Endpoint(), *e.Standby, d.now))
 	}

@@ -67,8 +67,8 @@ func (d *integrationDraft) applySettings() error {
 	return nil
 }
 
-// applyLabels applies the fields of free text.
-func (d *integrationDraft) applyLabels() error {
+// applyDescriptiveFields applies the fields of free text.
+func (d *integrationDraft) applyDescriptiveFields() error {
 	return cmp.Or(
 		applyOneLineText("owner", d.patch.Owner, &d.Entry.Owner, maxOwner),
 		applyOneLineText("description", d.patch.Description, &d.Entry.Description, maxDescription),

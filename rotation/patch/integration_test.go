@@ -168,7 +168,7 @@ func TestDryRunTreatsStoredPasswordAsNew(t *testing.T) {
 
 func TestIfRefusedNamesIntegrationThatDoesNotExist(t *testing.T) {
 	t.Parallel()
-	_, err := apply(t, "", patch.Integration{Options: patch.Options{Name: "gl", IfRefused: true}, Password: password("New-1")})
+	_, err := apply(t, "", patch.Integration{Options: patch.Options{Name: "gl", ReplaceOnlyIfRefused: true}, Password: password("New-1")})
 	if usererror.CodeOf(err) != usererror.Conflict || !strings.Contains(err.Error(), "status/gl") {
 		t.Errorf("got %v, want a conflict that names status/gl", err)
 	}

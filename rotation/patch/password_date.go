@@ -37,7 +37,7 @@ func newPasswordDateInput(old store.PasswordsEntry, password secret.Stored, othe
 func (p StatedDate) addTo(r account.PasswordDateInput, field string, now time.Time) (account.PasswordDateInput, error) {
 	r.StatedSetAt = p.Value
 	r.ResetToNow = p.Null
-	r.OnlyDate = p.IsOnlyFieldSent
+	r.ChangesOnlyDate = p.IsOnlyFieldSent
 	if r.StatedSetAt.After(now.Add(clockSkew)) {
 		return r, usererror.BadRequest("%s_set_time is in the future, because it is %s in UTC: "+
 			"send the time at which the %s was set in Oracle, in UTC or with its offset, as in 2026-11-03T14:00:00+01:00",
@@ -46,10 +46,10 @@ func (p StatedDate) addTo(r account.PasswordDateInput, field string, now time.Ti
 	return r, nil
 }
 
-// previousPasswordDate returns the PreviousSetAt of an entry after a write, which is normally carried. But carried is zero after a write
+// previousSetAtAfterWrite returns the PreviousSetAt of an entry after a write, which is normally carried. But carried is zero after a write
 // for another account, which drops the previous password. If the stated date was then ignored as stale, the result is that date, so that a
 // repetition of the write ignores it too.
-func (p StatedDate) previousPasswordDate(carried time.Time, remark account.DateRemark) time.Time {
+func (p StatedDate) previousSetAtAfterWrite(carried time.Time, remark account.DateRemark) time.Time {
 	if carried.IsZero() && remark == account.StaleIgnored {
 		return p.Value
 	}

@@ -30,14 +30,14 @@ func (f Field[T]) Apply(target *T, byDefault T) {
 
 // Options holds the parts of a write that are not stored.
 type Options struct {
-	Name         string // the name of the entry
-	Actor        string // who sends the write
-	MustExist    bool   // the write may not create the entry
-	Verify       bool   // log in before storing anything
-	DryRun       bool   // check all that needs no request to Oracle, and store nothing
-	IfRefused    bool   // replace the password only if Oracle refuses it; never try one that the account had earlier
-	RetryRefused bool   // try the password even if Oracle refused it before, within the operator's login budget
-	ReplaceUser  bool   // the operator confirms that the write may delete the stored user's password
+	Name                 string // the name of the entry
+	Actor                string // who sends the write
+	MustExist            bool   // the write may not create the entry
+	Verify               bool   // log in before storing anything
+	DryRun               bool   // check all that needs no request to Oracle, and store nothing
+	ReplaceOnlyIfRefused bool   // replace the password only if Oracle refuses it; never try one that the account had earlier
+	RetryRefused         bool   // try the password even if Oracle refused it before, within the operator's login budget
+	ReplaceUser          bool   // the operator confirms that the write may delete the stored user's password
 }
 
 // isCleared reports whether a text field was sent as null or empty.

@@ -9,9 +9,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// checkSameUsers refuses a write that would replace an integration's user and so delete the stored password, unless the request has
+// checkUserChangeConfirmed refuses a write that would replace an integration's user and so delete the stored password, unless the request has
 // replace_user or cas. Otherwise a team that picked an existing integration's name by accident would overwrite another team's password.
-func (p Integration) checkSameUsers(old, next store.IntegrationEntry) error {
+func (p Integration) checkUserChangeConfirmed(old, next store.IntegrationEntry) error {
 	if old.ID == "" || p.CAS.HasValue() { // checkCAS has already compared cas with credential_version
 		return nil
 	}

@@ -24,7 +24,7 @@ func parseScope(text string) string {
 	var scopes []string
 	words := strings.Fields(text)
 	for i, word := range words {
-		if last := len(scopes) - 1; last >= 0 && !isCompleteScope(scopes[last]) && !startsNewScope(words[i:]) {
+		if last := len(scopes) - 1; last >= 0 && !isCompleteScope(scopes[last]) && !startsNewOAuthScope(words[i:]) {
 			scopes[last] += word
 		} else {
 			scopes = append(scopes, word)
@@ -40,7 +40,7 @@ func isCompleteScope(text string) bool {
 	return strings.HasSuffix(text, "consumer::all") || slices.Contains(standardOIDCScopes, text)
 }
 
-// startsNewScope reports whether the first of the words begins another scope.
-func startsNewScope(words []string) bool {
+// startsNewOAuthScope reports whether the first of the words begins another scope.
+func startsNewOAuthScope(words []string) bool {
 	return slices.Contains(standardOIDCScopes, words[0]) || fusionAudience.MatchString(strings.Join(words, ""))
 }

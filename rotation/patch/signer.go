@@ -86,7 +86,7 @@ func (p Signer) Apply(old store.SignerEntry) (_ store.SignerEntry, warnings []st
 	if newTokenSettings || !slices.Equal(old.Signer.AllowedUsernames, s.AllowedUsernames) {
 		for i := range next.Keys {
 			next.Keys[i].TrialFailedAt = time.Time{}
-			next.Keys[i].ImportTried = time.Time{}
+			next.Keys[i].ImportOrRemovalTriedAt = time.Time{}
 		}
 	}
 	return next, append(warnings, listWarnings...), nil

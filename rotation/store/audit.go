@@ -27,11 +27,11 @@ const auditIDLayout = time.DateOnly + "/150405.000000000"
 // auditWorkers is the number of concurrent storage reads in ReadAudit.
 const auditWorkers = 16
 
-// An auditEntry is stored under audit/ and the ID of its event:
+// An auditEventEntry is stored under audit/ and the ID of its event:
 //
 //	{"storage_version": 1, "event": {"id": "2027-01-04/090000.000000000-0000000d-EBIRXV", "time": "2027-01-04T09:00:00Z",
 //	 "kind": "rotation", "entry_type": "integration", "name": "gl", "actor": "engine", "result": "rotated", "account": "API_GL"}}
-type auditEntry struct {
+type auditEventEntry struct {
 	storageHeader
 	Event account.AuditEvent `json:"event"`
 }
@@ -65,7 +65,7 @@ func EntityOf(ctx context.Context, actor string) account.Entity {
 }
 
 // newAuditEvent fills in the common fields of an audit event. Call it before updating the cache, which supplies event.Before.
-func (s *Store) newAuditEvent(ctx context.Context, ref Reference, value versioned, event account.AuditEvent) account.AuditEvent {
+func (s *Store) newAuditEvent(ctx context.Context, ref Reference, value storedStruct, event account.AuditEvent) account.AuditEvent {
 	request, _ := ctx.Value(callerKey{}).(caller)
 	event.Time = clock.Now().UTC()
 	event.EntryType = ref.Noun()
@@ -98,7 +98,7 @@ func (s *Store) newAuditEvent(ctx context.Context, ref Reference, value versione
 }
 
 // writeAudited stores next in place of old, together with the audit events. It fails only if the entry cannot be stored.
-func (tx *EntryWriter) writeAudited(ctx context.Context, ref Reference, old, next versioned, events ...account.AuditEvent) error {
+func (tx *EntryWriter) writeAudited(ctx context.Context, ref Reference, old, next storedStruct, events ...account.AuditEvent) error {
 	s := tx.store
 	pending := old.storedHeader().Audit
 	hasEvents := len(events) > 0
@@ -136,7 +136,7 @@ func (tx *EntryWriter) writeAudited(ctx context.Context, ref Reference, old, nex
 // eventsMissingFromAudit returns those events that have no readable copy in the audit record yet.
 func (s *Store) eventsMissingFromAudit(ctx context.Context, events []account.AuditEvent) []account.AuditEvent {
 	return slices.DeleteFunc(slices.Clone(events), func(event account.AuditEvent) bool {
-		found, _ := s.disk.get(ctx, auditPrefix+event.ID, &auditEntry{})
+		found, _ := s.disk.get(ctx, auditPrefix+event.ID, &auditEventEntry{})
 		return found
 	})
 }
@@ -146,7 +146,7 @@ func (s *Store) storeAuditEvents(ctx context.Context, events ...account.AuditEve
 	for _, event := range events {
 		err := s.saveFormerPasswordAges(ctx, event)
 		if err == nil {
-			err = s.disk.putOrDelete(ctx, auditPrefix+event.ID, &auditEntry{Event: event})
+			err = s.disk.putOrDelete(ctx, auditPrefix+event.ID, &auditEventEntry{Event: event})
 		}
 		if err != nil {
 			s.allAuditEventsCopied.Store(false)
@@ -267,7 +267,7 @@ func (s *Store) ReadAudit(ctx context.Context, q AuditQuery) (page AuditPage, er
 	}
 
 	// A damaged event is listed by its ID, and does not fail the page.
-	entries := make([]auditEntry, len(ids))
+	entries := make([]auditEventEntry, len(ids))
 	errs := make([]error, len(ids))
 	err = inParallel(len(ids), func(i int) error {
 		_, errs[i] = s.disk.get(ctx, auditPrefix+ids[i], &entries[i])

@@ -14,7 +14,7 @@ import (
 )
 
 // changeEvents returns the audit events for the differences between two versions of an entry. For a new entry, existed is false.
-func changeEvents(old, next versioned, existed bool) (events []account.AuditEvent) {
+func changeEvents(old, next storedStruct, existed bool) (events []account.AuditEvent) {
 	fields := changedFields(old, next)
 	if !existed {
 		return []account.AuditEvent{{Kind: account.AuditCreate, Fields: fields, Values: changedAuditValues(next, fields)}}
@@ -49,7 +49,7 @@ func keyEvents(old, next *SignerEntry) (events []account.AuditEvent) {
 }
 
 // changedAuditValues returns the values of those changed fields that the audit record shows.
-func changedAuditValues(entry versioned, changed []string) map[string]string {
+func changedAuditValues(entry storedStruct, changed []string) map[string]string {
 	values := valuesShownInAudit(entry)
 	maps.DeleteFunc(values, func(name, value string) bool { return value == "" || !slices.Contains(changed, name) })
 	return values
@@ -57,7 +57,7 @@ func changedAuditValues(entry versioned, changed []string) map[string]string {
 
 // valuesShownInAudit returns an entry's switches, limits and dates in the units of the API. Never add a secret or free text: an operator may
 // paste a secret into the wrong field, and nobody can delete an event.
-func valuesShownInAudit(entry versioned) map[string]string {
+func valuesShownInAudit(entry storedStruct) map[string]string {
 	flag := strconv.FormatBool
 	seconds := func(d time.Duration) string { return strconv.FormatInt(int64(d/time.Second), 10) }
 	stamp := func(at time.Time) string {
@@ -101,7 +101,7 @@ func valuesShownInAudit(entry versioned) map[string]string {
 			"audit_retention":         seconds(e.Retention()),
 			"disable_automated_sweep": flag(e.DisableSweep),
 			"password_end_date":       cmp.Or(e.PasswordEndDate, DefaultPasswordEnd),
-			"lookup_period":           seconds(e.LookupEvery()),
+			"lookup_period":           seconds(e.EffectiveLookupPeriod()),
 		}
 	}
 
@@ -113,13 +113,13 @@ func Unchanged(old, next IntegrationEntry) bool { return len(changedFields(&old,
 
 // OnlyDisables reports whether a write disables an integration or signer and changes nothing else. Such a write must succeed even if the
 // entry fails validation, because operators rely on it in an incident.
-func OnlyDisables(old, next versioned) bool {
+func OnlyDisables(old, next storedStruct) bool {
 	isOther := func(field string) bool { return field != "disabled" }
 	return string(fieldValues(next)["disabled"]) == "true" && !slices.ContainsFunc(changedFields(old, next), isOther)
 }
 
 // changedFields returns the sorted names of the fields that differ, as the API spells them.
-func changedFields(old, next versioned) []string {
+func changedFields(old, next storedStruct) []string {
 	before := fieldValues(old)
 	after := fieldValues(next)
 	all := maps.Clone(before)
@@ -136,7 +136,7 @@ var internalFields = []string{
 }
 
 // fieldValues returns an entry's non-empty audited fields. The values include secrets, so use them only for comparison.
-func fieldValues(entry versioned) map[string]json.RawMessage {
+func fieldValues(entry storedStruct) map[string]json.RawMessage {
 	values := map[string]json.RawMessage{}
 	add := func(object []byte, _ error) { _ = json.Unmarshal(object, &values) } // stored structs always encode
 	rename := func(from, to string) {

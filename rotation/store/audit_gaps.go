@@ -16,13 +16,13 @@ import (
 // the process started. Only the first answer can reveal that Vault was restored from a backup: any later change happened while this process
 // was recording events.
 func (s *Store) markFirstOracleAnswer(about string) bool {
-	_, answered := s.idsAnsweredSinceStart.LoadOrStore(about, true)
+	_, answered := s.idsOracleHasAnswered.LoadOrStore(about, true)
 	return !answered
 }
 
-// RecordLookupAuditGap records a gap in the audit record if the first lookup of an integration's user since the process started shows a
+// DetectAuditGapFromLookup records a gap in the audit record if the first lookup of an integration's user since the process started shows a
 // password change that no event explains.
-func (s *Store) RecordLookupAuditGap(ctx context.Context, i account.Integration, status oracle.UserStatus) {
+func (s *Store) DetectAuditGapFromLookup(ctx context.Context, i account.Integration, status oracle.UserStatus) {
 	if status.PasswordSetAt.IsZero() {
 		return
 	}
@@ -32,9 +32,9 @@ func (s *Store) RecordLookupAuditGap(ctx context.Context, i account.Integration,
 	}
 }
 
-// RecordLoginAuditGap records a gap in the audit record if Oracle's first answer about an account since the process started is an
+// DetectAuditGapFromLogin records a gap in the audit record if Oracle's first answer about an account since the process started is an
 // unexplained refusal of the password that it last accepted. Call it before the result is stored in the ledger.
-func (s *Store) RecordLoginAuditGap(ctx context.Context, user account.ID, password lockout.Fingerprint, result oracle.LoginResult) {
+func (s *Store) DetectAuditGapFromLogin(ctx context.Context, user account.ID, password lockout.Fingerprint, result oracle.LoginResult) {
 	if result == oracle.LoginAccepted {
 		s.markFirstOracleAnswer(string(user))
 	}
@@ -58,9 +58,9 @@ func (s *Store) RecordLoginAuditGap(ctx context.Context, user account.ID, passwo
 	}
 }
 
-// RecordSignerAuditGap records a gap in the audit record if the identity domain's first answer since the process started is a refusal of
+// DetectAuditGapFromSigner records a gap in the audit record if the identity domain's first answer since the process started is a refusal of
 // the signer's current key, which worked before. The results are indexed by key alias.
-func (s *Store) RecordSignerAuditGap(ctx context.Context, name string, signer account.Signer, results map[string]account.KeyTokenRequestResult) {
+func (s *Store) DetectAuditGapFromSigner(ctx context.Context, name string, signer account.Signer, results map[string]account.KeyTokenRequestResult) {
 	key, _ := signer.Key(account.KeyCurrent)
 	result := results[key.Alias]
 	if (result.Answer.Outcome == oracle.OK || result.Refusal == oracle.ClientRefused) && s.markFirstOracleAnswer(signer.ID) {

@@ -44,57 +44,57 @@ type Cache struct {
 	epoch             string
 	revision          int64
 	deletionRevisions map[string]int64
-	changes           []change // sorted by revision; superseded changes may be removed
+	changes           []integrationRevision // sorted by revision; superseded changes may be removed
 }
 
-// A change records the revision at which an integration was modified or deleted.
-type change struct {
+// An integrationRevision records the revision at which an integration was modified or deleted.
+type integrationRevision struct {
 	revision int64
 	name     string
 }
 
 // mountData holds the cached entries and their indexes.
 type mountData struct {
-	config                  Config
-	policies                map[string]account.Policy
-	integrations            map[string]CachedIntegration
-	directories             map[string]CachedDirectory
-	ledgers                 map[account.ID]lockout.Ledger
-	owners                  map[account.ID]string // the name of the integration that uses each account
-	directoryCountByAccount map[account.ID]int    // how many directories log in with an account
-	signers                 map[string]SignerEntry
-	signedUsers             map[signedUser][]string // the integrations that get tokens for a user
-	damagedPolicies         map[string]bool
+	config                   Config
+	policies                 map[string]account.Policy
+	integrations             map[string]CachedIntegration
+	directories              map[string]CachedDirectory
+	ledgers                  map[account.ID]lockout.Ledger
+	integrationNameByAccount map[account.ID]string // the name of the integration that uses each account
+	directoryCountByAccount  map[account.ID]int    // how many directories log in with an account
+	signers                  map[string]SignerEntry
+	signedUsers              map[signerUserKey][]string // the integrations that get tokens for a user
+	damagedPolicies          map[string]bool
 }
 
 // CachedIntegration is one integration in memory.
 type CachedIntegration struct {
 	Entry IntegrationEntry // without its passwords
-	checkResults
+	cachedRecordEntry
 	revision int64
 }
 
-// checkResults is the cached form of a recordEntry.
-type checkResults struct {
+// cachedRecordEntry is the cached form of a recordEntry.
+type cachedRecordEntry struct {
 	Record        account.Record
 	standbyRecord *account.Record // the standby account's check results, or nil
 	TokenRecord   *account.Record // the results of token checks, or nil
 	// passwordReaders lists the clients that had read the password when the record was last stored.
-	passwordReaders []PasswordReader
-	tokenRead       time.Time // when a token was last read, as of the last stored record
-	ReadsSince      time.Time
-	Roles           account.Roles
-	RecentEvents    account.History // the latest events, which have not been moved to the history entry yet
+	passwordReaders    []PasswordReader
+	tokenReadAt        time.Time // when a token was last read, as of the last stored record
+	ReadsRecordedSince time.Time
+	Roles              account.Roles
+	RecentEvents       account.History // the latest events, which have not been moved to the history entry yet
 }
 
-func (r checkResults) standby() account.Record {
+func (r cachedRecordEntry) standby() account.Record {
 	if r.standbyRecord == nil {
 		return account.Record{}
 	}
 	return *r.standbyRecord
 }
 
-func (r checkResults) withStandby(record account.Record) checkResults {
+func (r cachedRecordEntry) withStandby(record account.Record) cachedRecordEntry {
 	r.standbyRecord = &record
 	return r
 }
@@ -130,9 +130,9 @@ func (c *Cache) Snapshot(name string) (account.Snapshot, bool) {
 func (c *Cache) SnapshotOfAccount(user account.ID) (account.Snapshot, bool) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	name := c.owners[user]
+	name := c.integrationNameByAccount[user]
 	if k, found := c.integrations[name]; found {
-		for _, s := range c.partialSnapshot(name, &k).Accounts() {
+		for _, s := range c.snapshotWithoutStatusInputs(name, &k).Accounts() {
 			if s.Integration.Account() == user {
 				return s, true
 			}
@@ -151,14 +151,14 @@ func (c *Cache) Integration(name string) (CachedIntegration, bool) {
 
 // snapshotOf combines an integration with its policy, ledgers and references. The caller must hold c.mu.
 func (c *Cache) snapshotOf(name string, k CachedIntegration) account.Snapshot {
-	snapshot := c.partialSnapshot(name, &k)
-	snapshot.RuleViolationMessages = ruleViolationMessages(c, name, k.Entry)
+	snapshot := c.snapshotWithoutStatusInputs(name, &k)
+	snapshot.EntryValidationMessages = entryValidationMessages(c, name, k.Entry)
 	snapshot.StorageFailing = c.writeFailing || c.recordWriteFailed[name]
 	if directory := c.directories[k.Entry.Directory].Entry; directory.Kind == oracle.FusionDirectory {
-		snapshot.DirectoryPassword = c.directoryPolicyLocked(directory).ExpiryTimes(directory.EffectivePasswordSetTime())
+		snapshot.DirectoryPasswordExpiry = c.directoryPolicyLocked(directory).ExpiryTimes(directory.EffectivePasswordSetTime())
 	}
 	if snapshot.AccessKind() == account.AccessBoth {
-		snapshot.Usage = c.credentialReads.lastReads(name, k.checkResults)
+		snapshot.Usage = c.credentialReads.lastReads(name, k.cachedRecordEntry)
 	}
 	return snapshot
 }
@@ -173,10 +173,10 @@ func (c *Cache) tokenAccess(name string, k CachedIntegration) *account.TokenAcce
 	if k.Entry.Signer != "" {
 		access.SignerName = k.Entry.Signer
 		access.Signer = c.signers[k.Entry.Signer].ToAccount()
-		access.NotServedErr = CheckSignerServes(access.Signer, name, k.Entry, k.Entry.Username)
+		access.SignerAllowlistErr = CheckSignerServes(access.Signer, name, k.Entry, k.Entry.Username)
 	}
 	if k.Entry.Standby != nil {
-		access.StandbyNotServedErr = CheckSignerServes(access.Signer, name, k.Entry, k.Entry.Standby.Username)
+		access.StandbySignerAllowlistErr = CheckSignerServes(access.Signer, name, k.Entry, k.Entry.Standby.Username)
 	}
 	if k.TokenRecord != nil {
 		access.Record = *k.TokenRecord
@@ -189,7 +189,7 @@ func (c *Cache) tokenAccess(name string, k CachedIntegration) *account.TokenAcce
 func (c *Cache) snapshotOfSide(integration account.Integration, entry IntegrationEntry, record account.Record) account.Snapshot {
 	policy, found := c.policyLocked(entry.Policy)
 	if !found {
-		policy = account.DefaultPolicy() // the stored policy is damaged; Snapshot.RuleViolationMessages reports this
+		policy = account.DefaultPolicy() // the stored policy is damaged; Snapshot.EntryValidationMessages reports this
 	}
 	policy.DisableAutomatedRotation = policy.DisableAutomatedRotation || entry.NoAutoRotate
 
@@ -197,21 +197,21 @@ func (c *Cache) snapshotOfSide(integration account.Integration, entry Integratio
 		directory := cached.Entry.ToAccount(entry.Directory)
 		integration.DirectoryID = cached.Entry.ID
 		integration.DirectoryKind = cached.Entry.Kind
-		integration.NotServedErr = directory.CheckIntegrationAllowed(integration.Name, integration.Username, entry.ServerURL)
-		integration.ForeignPodErr = directory.CheckAddressAllowed(entry.ServerURL)
+		integration.DirectoryAllowlistErr = directory.CheckIntegrationAllowed(integration.Name, integration.Username, entry.ServerURL)
+		integration.DirectoryWrongPodErr = directory.CheckAddressAllowed(entry.ServerURL)
 		integration.DirectoryState = cached.Health.StateOf(directory)
 	}
 	integration.Rotation.UserSharedWithDirectory = c.anyAccountSharedLocked(entry.Accounts())
 
 	return account.Snapshot{
-		Integration:         integration,
-		Policy:              policy,
-		Record:              record,
-		Ledger:              c.ledgers[integration.Account()].OnlyFromDirectory(integration.DirectoryID),
-		HostAllowed:         oracle.HostAllowed(c.config.AllowedHosts, entry.ServerURL) && entry.domainAllowed(c.config.AllowedHosts),
-		ConfigModified:      c.config.Modified,
-		PasswordLoginsEndAt: c.config.PasswordsEnd(),
-		PodPasswordLoginAt:  c.lastPodLogins.lastSuccessByPod[entry.ServerURL],
+		Integration:           integration,
+		Policy:                policy,
+		Record:                record,
+		Ledger:                c.ledgers[integration.Account()].OnlyFromDirectory(integration.DirectoryID),
+		HostAllowed:           oracle.HostAllowed(c.config.AllowedHosts, entry.ServerURL) && entry.clientSecretDomainAllowed(c.config.AllowedHosts),
+		MountConfigModifiedAt: c.config.Modified,
+		PasswordLoginsEndAt:   c.config.PasswordsEnd(),
+		PodPasswordLoginAt:    c.lastPodLogins.lastSuccessByPod[entry.ServerURL],
 	}.WithLoginReserved()
 }
 
@@ -263,14 +263,14 @@ func (c *Cache) NamesWith(match func(IntegrationEntry) bool) []string {
 	return names
 }
 
-// MarkChanged includes the named integrations in the next incremental report.
-func (c *Cache) MarkChanged(names []string) {
+// MarkChangedForReport includes the named integrations in the next incremental report.
+func (c *Cache) MarkChangedForReport(names []string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.markChangedLocked(names)
+	c.markChangedForReportLocked(names)
 }
 
-func (c *Cache) markChangedLocked(names []string) {
+func (c *Cache) markChangedForReportLocked(names []string) {
 	for _, name := range names {
 		if k, found := c.integrations[name]; found {
 			k.revision = c.advanceRevision(name)
@@ -283,9 +283,9 @@ func (c *Cache) advanceRevision(name string) int64 {
 	c.writes++
 	c.revision++
 	if len(c.changes) > 2*(len(c.integrations)+len(c.deletionRevisions))+spareChanges {
-		c.changes = slices.DeleteFunc(c.changes, func(old change) bool { return c.revisionOf(old.name) != old.revision })
+		c.changes = slices.DeleteFunc(c.changes, func(old integrationRevision) bool { return c.revisionOf(old.name) != old.revision })
 	}
-	c.changes = append(c.changes, change{c.revision, name})
+	c.changes = append(c.changes, integrationRevision{c.revision, name})
 	return c.revision
 }
 
@@ -321,9 +321,9 @@ func (c *Cache) NamesWithToken() []string {
 	return c.NamesWith(IntegrationEntry.HasTokens)
 }
 
-// partialSnapshot combines an integration with its policy, ledgers and references. Unlike snapshotOf, it omits
-// RuleViolationMessages, StorageFailing, DirectoryPassword and Usage, which are needed only to judge the state.
-func (c *Cache) partialSnapshot(name string, k *CachedIntegration) account.Snapshot {
+// snapshotWithoutStatusInputs combines an integration with its policy, ledgers and references. Unlike snapshotOf, it omits
+// EntryValidationMessages, StorageFailing, DirectoryPasswordExpiry and SecretReadStats, which are needed only to judge the state.
+func (c *Cache) snapshotWithoutStatusInputs(name string, k *CachedIntegration) account.Snapshot {
 	snapshot := c.snapshotOfSide(k.Entry.ToAccount(name), k.Entry, k.Record)
 	if k.Entry.Standby != nil {
 		snapshot.Standby = new(c.snapshotOfSide(k.Entry.standbyToAccount(name), k.Entry, k.standby()))

@@ -12,10 +12,10 @@ import (
 func (c *Cache) Claim(user account.ID, name string) (owner string, claimed bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if owner, taken := c.owners[user]; taken && owner != name {
+	if owner, taken := c.integrationNameByAccount[user]; taken && owner != name {
 		return owner, false
 	}
-	c.owners[user] = name
+	c.integrationNameByAccount[user] = name
 	return name, true
 }
 
@@ -24,12 +24,12 @@ func (c *Cache) Claim(user account.ID, name string) (owner string, claimed bool)
 func (c *Cache) MayClaim(user account.ID, name string) (owner string, free bool) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	owner, taken := c.owners[user]
+	owner, taken := c.integrationNameByAccount[user]
 	return owner, !taken || owner == name
 }
 
-// ReleaseClaims frees the accounts that Claim reserved for a write, except for the accounts that the stored entry now uses.
-func (c *Cache) ReleaseClaims(name string, old, next IntegrationEntry) {
+// ReleaseUnusedAccountClaims frees the accounts that Claim reserved for a write, except for the accounts that the stored entry now uses.
+func (c *Cache) ReleaseUnusedAccountClaims(name string, old, next IntegrationEntry) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	var held []account.ID
@@ -42,8 +42,8 @@ func (c *Cache) ReleaseClaims(name string, old, next IntegrationEntry) {
 // releaseClaimsExcept frees the named integration's claims on accounts, except for the accounts in held. The caller must hold c.mu.
 func (c *Cache) releaseClaimsExcept(name string, accounts, held []account.ID) {
 	for _, user := range accounts {
-		if c.owners[user] == name && !slices.Contains(held, user) {
-			delete(c.owners, user)
+		if c.integrationNameByAccount[user] == name && !slices.Contains(held, user) {
+			delete(c.integrationNameByAccount, user)
 		}
 	}
 }

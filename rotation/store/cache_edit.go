@@ -24,7 +24,7 @@ func (c *Cache) apply(edit cacheEdit) []Reference {
 func (c *Cache) markRefsChanged(refs []Reference) []Reference {
 	for _, ref := range refs {
 		if ref.Kind == KindIntegration {
-			c.markChangedLocked([]string{ref.Name})
+			c.markChangedForReportLocked([]string{ref.Name})
 		}
 	}
 	return refs
@@ -104,7 +104,7 @@ func setDirectory(name string, next *CachedDirectory) cacheEdit {
 		}
 
 		for _, user := range []account.ID{before, after} {
-			if owner, owned := c.owners[user]; owned {
+			if owner, owned := c.integrationNameByAccount[user]; owned {
 				affected = append(affected, IntegrationRef(owner))
 			}
 			affected = append(affected, c.integrationsWithClient(user)...)
@@ -136,7 +136,7 @@ func setHealth(name string, health account.DirectoryHealth) cacheEdit {
 func setLedger(user account.ID, ledger lockout.Ledger) cacheEdit {
 	return func(c *Cache) (affected []Reference) {
 		c.ledgers[user] = ledger
-		if owner, owned := c.owners[user]; owned {
+		if owner, owned := c.integrationNameByAccount[user]; owned {
 			affected = append(affected, IntegrationRef(owner))
 		}
 
@@ -155,18 +155,18 @@ func editIntegration(name string, change func(*CachedIntegration)) cacheEdit {
 	return func(c *Cache) []Reference {
 		k := c.integrations[name]
 		before := k.Entry.Accounts()
-		signed := k.Entry.signedUsers()
+		signed := k.Entry.signerUserKeys()
 		change(&k)
-		c.markChangedLocked(indexSignedUsers(c.signedUsers, name, signed, k.Entry.signedUsers()))
+		c.markChangedForReportLocked(indexSignerUsers(c.signedUsers, name, signed, k.Entry.signerUserKeys()))
 		k.Entry = k.Entry.withoutSecretsOrAudit()
 		k.revision = c.advanceRevision(name)
 		c.integrations[name] = k
-		c.markChangedLocked(c.lastPodLogins.recordIntegrationLogins(name, k))
+		c.markChangedForReportLocked(c.lastPodLogins.recordIntegrationLogins(name, k))
 		held := k.Entry.Accounts()
 		c.releaseClaimsExcept(name, before, held)
 
 		for _, user := range held {
-			c.owners[user] = name
+			c.integrationNameByAccount[user] = name
 		}
 		delete(c.deletionRevisions, name)
 		return []Reference{IntegrationRef(name)}
@@ -178,7 +178,7 @@ func removeIntegration(name string) cacheEdit {
 		if k, found := c.integrations[name]; found {
 			delete(c.integrations, name)
 			delete(c.lastPodLogins.loginsEndedURLByIntegration, name)
-			c.markChangedLocked(indexSignedUsers(c.signedUsers, name, k.Entry.signedUsers(), nil))
+			c.markChangedForReportLocked(indexSignerUsers(c.signedUsers, name, k.Entry.signerUserKeys(), nil))
 			c.releaseClaimsExcept(name, k.Entry.Accounts(), nil)
 			if len(c.deletionRevisions) >= maxTombstones {
 				c.epoch = rand.Text()[:8]

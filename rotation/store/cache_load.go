@@ -98,7 +98,7 @@ func (c *Cache) SnapshotWithoutFullLoad(ctx context.Context, name string, entry 
 	}
 	source.mu.RLock()
 	defer source.mu.RUnlock()
-	return source.partialSnapshot(name, &CachedIntegration{Entry: entry}), err
+	return source.snapshotWithoutStatusInputs(name, &CachedIntegration{Entry: entry}), err
 }
 
 // RecordOf returns the record of an integration's current account. If the cache is outdated, RecordOf reads only that record.
@@ -130,16 +130,16 @@ func (c *Cache) loadReferences(ctx context.Context, entry IntegrationEntry) erro
 
 func emptyMount() mountData {
 	return mountData{
-		config:                  DefaultConfig(),
-		policies:                map[string]account.Policy{},
-		integrations:            map[string]CachedIntegration{},
-		directories:             map[string]CachedDirectory{},
-		ledgers:                 map[account.ID]lockout.Ledger{},
-		owners:                  map[account.ID]string{},
-		directoryCountByAccount: map[account.ID]int{},
-		signers:                 map[string]SignerEntry{},
-		signedUsers:             map[signedUser][]string{},
-		damagedPolicies:         map[string]bool{},
+		config:                   DefaultConfig(),
+		policies:                 map[string]account.Policy{},
+		integrations:             map[string]CachedIntegration{},
+		directories:              map[string]CachedDirectory{},
+		ledgers:                  map[account.ID]lockout.Ledger{},
+		integrationNameByAccount: map[account.ID]string{},
+		directoryCountByAccount:  map[account.ID]int{},
+		signers:                  map[string]SignerEntry{},
+		signedUsers:              map[signerUserKey][]string{},
+		damagedPolicies:          map[string]bool{},
 	}
 }
 
@@ -198,9 +198,9 @@ func (c *Cache) read(ctx context.Context) (mountData, error) {
 	return fresh.mountData, nil
 }
 
-// readLedger reads a ledger for the cache, and treats a damaged ledger as missing. The user's logins stay blocked, because each
+// readLedgerUnlessDamaged reads a ledger for the cache, and treats a damaged ledger as missing. The user's logins stay blocked, because each
 // login first reads the ledger from storage and gets the error.
-func readLedger(ctx context.Context, c *Cache, key string) (entry ledgerEntry, found bool, err error) {
+func readLedgerUnlessDamaged(ctx context.Context, c *Cache, key string) (entry ledgerEntry, found bool, err error) {
 	found, err = c.disk.get(ctx, key, &entry)
 	if errors.Is(err, ErrDamaged) {
 		c.logError("a user's stored failed logins are damaged, so the user is not checked; delete its integration or directory to remove them")
@@ -210,12 +210,12 @@ func readLedger(ctx context.Context, c *Cache, key string) (entry ledgerEntry, f
 }
 
 // readRecord reads an integration's check results. A damaged record counts as empty, and the next check replaces it.
-func (c *Cache) readRecord(ctx context.Context, name string) (checkResults, error) {
+func (c *Cache) readRecord(ctx context.Context, name string) (cachedRecordEntry, error) {
 	var entry recordEntry
 	_, err := c.disk.get(ctx, recordPrefix+name, &entry)
 	if errors.Is(err, ErrDamaged) {
 		c.logError("stored check results are damaged; the next check replaces them", "integration", name)
-		return checkResults{}, nil
+		return cachedRecordEntry{}, nil
 	}
 	return entry.results(), err
 }
@@ -280,7 +280,7 @@ func (c *Cache) readKey(ctx context.Context, key string) (cacheEdit, error) {
 	damaged := false
 
 	// get decodes the key into target. It logs a damaged entry, and reports it as missing.
-	get := func(what string, target versioned) (bool, error) {
+	get := func(what string, target storedStruct) (bool, error) {
 		found, err := c.disk.get(ctx, key, target)
 		damaged = errors.Is(err, ErrDamaged)
 		if damaged {
@@ -299,7 +299,7 @@ func (c *Cache) readKey(ctx context.Context, key string) (cacheEdit, error) {
 		results, err := c.readRecord(ctx, name)
 		return editIntegration(name, func(k *CachedIntegration) {
 			k.Entry = entry
-			k.checkResults = results
+			k.cachedRecordEntry = results
 		}), err
 	case directoryPrefix:
 		var entry DirectoryEntry
@@ -330,7 +330,7 @@ func (c *Cache) readKey(ctx context.Context, key string) (cacheEdit, error) {
 	case movePrefix: // moves are not cached
 		return noEdit, nil
 	case ledgerPrefix:
-		entry, found, err := readLedger(ctx, c, key)
+		entry, found, err := readLedgerUnlessDamaged(ctx, c, key)
 		if !found {
 			// The key has only a hash of the account ID. Without the stored ledger, the ID must be found in the cache.
 			return func(c *Cache) []Reference { return setLedger(c.accountOfLedger(key), lockout.Ledger{})(c) }, err

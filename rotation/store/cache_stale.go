@@ -16,7 +16,7 @@ func (s *Store) InvalidateKey(key string) {
 	kind, name, _ := strings.Cut(key, "/")
 	switch kind + "/" {
 	case integrationPrefix:
-		s.creds.forgetOne(name)
+		s.creds.clearOne(name)
 		s.cache.markStale(key)
 	case recordPrefix: // reloading an integration also reloads its check results
 		s.cache.markStale(integrationPrefix + name)
@@ -29,7 +29,7 @@ func (s *Store) InvalidateKey(key string) {
 	case fingerprintSaltPath + "/":
 		s.fingerprints.discardCachedKey()
 	default:
-		s.creds.forget()
+		s.creds.clearAll()
 		s.cache.invalidate()
 		s.fingerprints.discardCachedKey()
 	}

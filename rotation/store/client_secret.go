@@ -24,7 +24,7 @@ type ClientEntry struct {
 	DomainURL     string           `json:"url"` // the identity domain's address
 	Scope         string           `json:"scope"`
 	SetTime       time.Time        `json:"set_time"`
-	SetSource     string           `json:"set_source"`
+	SetTimeSource string           `json:"set_source"`
 	PreviousSetAt time.Time        `json:"previous_set,omitzero"` // the date of the last secret that worked before this one
 	Age           account.AuditAge `json:"age,omitzero"`          // the secret's age for the audit, which a write cannot reset
 }
@@ -55,8 +55,8 @@ func (e IntegrationEntry) ClientLogin() LoginWithFieldNames {
 	}
 }
 
-// domainAllowed reports whether the identity domain of the client secret, if there is one, is among the allowed hosts.
-func (e IntegrationEntry) domainAllowed(hosts []string) bool {
+// clientSecretDomainAllowed reports whether the identity domain of the client secret, if there is one, is among the allowed hosts.
+func (e IntegrationEntry) clientSecretDomainAllowed(hosts []string) bool {
 	return e.Client == nil || oracle.HostAllowed(hosts, e.Client.DomainURL)
 }
 
@@ -77,7 +77,7 @@ func (s *Store) setClientSecretAuditAge(ctx context.Context, name string, old, n
 	if was.samePassword(&is) {
 		age = old.Client.Age
 	} else if old.Client != nil {
-		if leaving, err = s.leavingPasswords(ctx, []agedPassword{{&was, old.Client.Age}}, &IntegrationEntry{}); err != nil {
+		if leaving, err = s.passwordsRemovedByWrite(ctx, []passwordWithAge{{&was, old.Client.Age}}, &IntegrationEntry{}); err != nil {
 			return nil, err
 		}
 	}
@@ -96,12 +96,12 @@ func (s *Store) setClientSecretAuditAge(ctx context.Context, name string, old, n
 	}
 
 	next.Client = new(*next.Client) // copy before changing, because old may point to the same ClientEntry
-	next.Client.Age = age.WithDate(next.Client.SetTime, next.Client.SetSource, now)
+	next.Client.Age = age.WithDate(next.Client.SetTime, next.Client.SetTimeSource, now)
 	return leaving, nil
 }
 
-// secretFacts returns what the audit knows about an integration's client secret: its age, its maximum age, and whether it has worked.
-func secretFacts(entry IntegrationEntry, snapshot account.Snapshot) account.UserAuditFacts {
+// clientSecretAuditFacts returns what the audit knows about an integration's client secret: its age, its maximum age, and whether it has worked.
+func clientSecretAuditFacts(entry IntegrationEntry, snapshot account.Snapshot) account.UserAuditFacts {
 	age := entry.Client.Age
 	return account.UserAuditFacts{
 		Username:         entry.Username,

@@ -20,9 +20,9 @@ const (
 // DefaultConfig returns the settings of a new mount.
 func DefaultConfig() Config {
 	return Config{
-		AllowedHosts:     []string{"*.oraclecloud.com"},
-		MaxChecks:        defaultMaxChecks,
-		MaxChecksPerHost: defaultMaxChecksPerHost,
+		AllowedHosts:               []string{"*.oraclecloud.com"},
+		MaxConcurrentChecks:        defaultMaxChecks,
+		MaxConcurrentChecksPerHost: defaultMaxChecksPerHost,
 	}
 }
 
@@ -51,8 +51,8 @@ func (s Config) Retention() time.Duration { return cmp.Or(s.AuditRetention, Defa
 // minutes, and this leaves one of them to the agent.
 const DefaultLookupPeriod = time.Minute
 
-// LookupEvery returns how often the engine looks up users in an identity domain, or 0 if the periodic lookups are turned off.
-func (s Config) LookupEvery() time.Duration {
+// EffectiveLookupPeriod returns how often the engine looks up users in an identity domain, or 0 if the periodic lookups are turned off.
+func (s Config) EffectiveLookupPeriod() time.Duration {
 	if s.LookupPeriod == nil {
 		return DefaultLookupPeriod
 	}

@@ -19,7 +19,7 @@ type RotationStep struct {
 	Kind            account.EventKind // empty for an intermediate step
 	Actor           string
 	At              time.Time
-	Side            account.Side          // whether the tested account is current or standby after this step
+	TestedSide      account.Side          // whether the tested account is current or standby after this step
 	Verification    *account.Verification // nil if the step made no login
 	Failed          bool                  // the rotation failed
 	PasswordRotated bool                  // a new password became current
@@ -29,7 +29,7 @@ type RotationStep struct {
 	failure  account.RotationFailure
 }
 
-func (step RotationStep) auditEvents(old, next versioned) []account.AuditEvent {
+func (step RotationStep) auditEvents(old, next storedStruct) []account.AuditEvent {
 	switch {
 	case step.Kind == "":
 		return nil
@@ -131,7 +131,7 @@ func (e IntegrationEntry) withPasswordsAndRotation(cred account.Credential, now 
 	if next.Standby != nil && next.Username != cred.Current.Username {
 		next.PasswordsEntry, *next.Standby = *next.Standby, next.PasswordsEntry
 		if e.ProxyURL != "" {
-			next.ProxyUsername = e.ProxyLogin().Username
+			next.ProxyUsername = e.AgentProxyLogin().Username
 		}
 	}
 
@@ -161,7 +161,7 @@ func (s *Store) recordStepResults(
 	records := oldCached
 	if entry.Standby != nil && entry.Username != oldEntry.Username {
 		records.Record = oldCached.standby()
-		records.checkResults = records.withStandby(oldCached.Record)
+		records.cachedRecordEntry = records.withStandby(oldCached.Record)
 		records.Record.ReportedState = oldCached.Record.ReportedState
 	}
 
@@ -205,9 +205,9 @@ func (s *Store) recordStepResults(
 	}
 
 	// Cache the entry and its results in one edit, or the new password would briefly show as unchecked.
-	tx.publish(editIntegration(name, func(k *CachedIntegration) {
+	tx.applyToCache(editIntegration(name, func(k *CachedIntegration) {
 		k.Entry = entry
-		k.checkResults = results
+		k.cachedRecordEntry = results
 	}))
 	return nil
 }
@@ -215,10 +215,10 @@ func (s *Store) recordStepResults(
 // withVerificationRecorded returns a copy of k in which the tested account's record includes step.Verification.
 func (c *Cache) withVerificationRecorded(name string, k CachedIntegration, step RotationStep) CachedIntegration {
 	snapshot := c.SnapshotOfCached(name, k)
-	if step.Side == account.SideStandby && snapshot.Standby != nil {
+	if step.TestedSide == account.SideStandby && snapshot.Standby != nil {
 		other := *snapshot.Standby
 		other.Ledger = step.Verification.Ledger
-		k.checkResults = k.withStandby(account.RecordAfterCheck(other, *step.Verification, false, step.At))
+		k.cachedRecordEntry = k.withStandby(account.RecordAfterCheck(other, *step.Verification, false, step.At))
 		return k
 	}
 	snapshot.Ledger = step.Verification.Ledger
@@ -264,7 +264,7 @@ func (s *Store) directoryCredentialOf(owner account.PasswordOwner, entry Directo
 	}
 
 	cred.OwningDirectory = entry.ToAccount(owner.Name)
-	cred.OwningDirectory.LookupDirectoryID = s.cache.watchingDirectoryID(cred.OwningDirectory.Account())
+	cred.OwningDirectory.OwnUserLookupDirectoryID = s.cache.watchingDirectoryID(cred.OwningDirectory.Account())
 	cred.DirectoryLogin = s.cache.DirectoryLogin(entry)
 	cred.ServerURL = entry.URL
 	cred.UserSharedWithOtherEntry = s.cache.anyAccountShared(cred.OwningDirectory.Account())
@@ -288,7 +288,7 @@ func (s *Store) SaveCredential(ctx context.Context, loaded, next account.Credent
 	}
 
 	next.Revision = loaded.Revision + 1
-	step.result, step.username = account.RotationResult(loaded, next, step.Side, step.Failed)
+	step.result, step.username = account.RotationResult(loaded, next, step.TestedSide, step.Failed)
 	if step.result == account.ResultFailed || step.result == account.ResultUnresolved {
 		step.failure = next.LastError
 	}
@@ -297,7 +297,7 @@ func (s *Store) SaveCredential(ctx context.Context, loaded, next account.Credent
 	err := s.Update(ctx, ref, func(tx *EntryWriter) (err error) {
 		saved, err = save(ctx, tx, loaded, next, step)
 		if errors.Is(err, ErrConcurrentChange) { // the cache may lack the other writer's change too
-			tx.refresh(ctx, ref)
+			tx.reloadCachedEntry(ctx, ref)
 		}
 		return err
 	})
@@ -326,7 +326,7 @@ func (s *Store) saveIntegrationCredential(
 
 	setEntry := editIntegration(name, func(k *CachedIntegration) { k.Entry = entry })
 	if step.Kind == "" { // an intermediate step stores no check record or history event
-		tx.publish(setEntry)
+		tx.applyToCache(setEntry)
 		saved := s.credentialOf(next.Owner, entry)
 		saved.Ledger = loaded.Ledger // a later step passes this ledger from before the rotation to recordStepResults
 		return saved, nil
@@ -335,7 +335,7 @@ func (s *Store) saveIntegrationCredential(
 	if err := s.recordStepResults(ctx, tx, name, before, stored, entry, loaded.Ledger, step); err != nil {
 		// Do not fail, because the passwords are already stored. The outdated record is ignored until the next check replaces it.
 		s.vault.Logger().Error("rotation stored, but failed to store its check result", "integration", name, "error", err)
-		tx.publish(setEntry)
+		tx.applyToCache(setEntry)
 	}
 
 	s.announceRotation(ctx, name, step)
@@ -362,7 +362,7 @@ func (s *Store) saveDirectoryCredential(ctx context.Context, tx *EntryWriter, lo
 		return loaded, err
 	}
 	cached, _ := s.cache.Directory(name)
-	tx.publish(setDirectory(name, &CachedDirectory{entry, cached.Health}))
+	tx.applyToCache(setDirectory(name, &CachedDirectory{entry, cached.Health}))
 
 	// If the step logged in, store the result as the directory's health. The passwords are already stored, so a failure is only logged.
 	if v := step.Verification; v != nil {

@@ -25,7 +25,7 @@ type credsCache struct {
 	writeFailed     chan struct{} // signals a failed write
 }
 
-func (s *credsCache) start() {
+func (s *credsCache) enable() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.on = true
@@ -33,7 +33,7 @@ func (s *credsCache) start() {
 	s.changeCount++
 }
 
-func (s *credsCache) stop() {
+func (s *credsCache) disable() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.on = false
@@ -41,7 +41,7 @@ func (s *credsCache) stop() {
 	s.changeCount++
 }
 
-func (s *credsCache) forget() {
+func (s *credsCache) clearAll() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.on {
@@ -50,7 +50,7 @@ func (s *credsCache) forget() {
 	s.changeCount++
 }
 
-func (s *credsCache) forgetOne(name string) {
+func (s *credsCache) clearOne(name string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.entries, name)
@@ -60,15 +60,15 @@ func (s *credsCache) forgetOne(name string) {
 // maxReadGap is the time without reads after which the cache is cleared. Electing another active Vault node takes at least as long.
 const maxReadGap = time.Second
 
-// elapsed returns the longer of the monotonic and wall-clock intervals, because the monotonic clock may stop during system sleep.
-func elapsed(last, now time.Time) time.Duration {
+// elapsedIncludingSleep returns the longer of the monotonic and wall-clock intervals, because the monotonic clock may stop during system sleep.
+func elapsedIncludingSleep(last, now time.Time) time.Duration {
 	return max(now.Sub(last), now.Round(0).Sub(last.Round(0)).Abs())
 }
 
 // clearAfterReadGap records a read, and clears the cache if the previous read was too long ago.
 func (s *credsCache) clearAfterReadGap(now time.Time) {
 	s.mu.RLock()
-	pause := elapsed(s.lastReadAt, now)
+	pause := elapsedIncludingSleep(s.lastReadAt, now)
 	s.mu.RUnlock()
 	if pause < maxReadGap/8 {
 		return
@@ -77,7 +77,7 @@ func (s *credsCache) clearAfterReadGap(now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	if s.on && elapsed(s.lastReadAt, now) >= maxReadGap {
+	if s.on && elapsedIncludingSleep(s.lastReadAt, now) >= maxReadGap {
 		s.entries = map[string]IntegrationEntry{}
 		s.changeCount++
 	}
@@ -122,10 +122,10 @@ func (e IntegrationEntry) withOnlyServedSecrets() IntegrationEntry {
 	return served
 }
 
-// WithConfirmedPassword returns the entry to serve to a reader without watch, which cannot be told to wait. While the engine gives the pod
+// WithConfirmedNewPassword returns the entry to serve to a reader without watch, which cannot be told to wait. While the engine gives the pod
 // time to accept a new password that Oracle has confirmed, the result has that password, and the CredentialVersion and CredentialStoredAt that
 // it will be stored with. Otherwise the result is e.
-func (e IntegrationEntry) WithConfirmedPassword() IntegrationEntry {
+func (e IntegrationEntry) WithConfirmedNewPassword() IntegrationEntry {
 	if progress := e.Rotation.progress(); progress.Propagating() {
 		e.Password = e.Rotation.Progress.Password
 		e.CredentialVersion++
@@ -134,8 +134,8 @@ func (e IntegrationEntry) WithConfirmedPassword() IntegrationEntry {
 	return e
 }
 
-// write runs the storage operation do. If the key is an integration's, that integration is not cached while the operation runs.
-func (s *credsCache) write(key string, do func() error) error {
+// bypassDuringWrite runs the storage operation do. If the key is an integration's, that integration is not cached while the operation runs.
+func (s *credsCache) bypassDuringWrite(key string, do func() error) error {
 	name, is := strings.CutPrefix(key, integrationPrefix)
 	if !is || s == nil {
 		return do()

@@ -25,33 +25,33 @@ const directoryRetries = 1
 //	 "secret": "Current-1", "logged_in": true, "allowed_usernames": ["API_*"], "timeout": 30000000000, "writes": 4}
 type DirectoryEntry struct {
 	storageHeader
-	ID                   string               `json:"id"`
-	LoginRevision        int64                `json:"basis"` // increases when a field that affects the login changes
-	Kind                 oracle.DirectoryKind `json:"type"`
-	URL                  string               `json:"url"`
-	UserOrClientID       string               `json:"user"`   // user name, or client ID
-	Secret               secret.Stored        `json:"secret"` // password, or client secret
-	StoredPasswordWorked bool                 `json:"logged_in,omitempty"`
-	AnyPasswordWorked    bool                 `json:"known_user,omitempty"`
-	PreviousPassword     secret.Stored        `json:"previous,omitzero"`
-	PreviousSetAt        time.Time            `json:"previous_set,omitzero"`
-	PasswordGenerated    bool                 `json:"own,omitempty"` // true if the engine generated the secret, false if an operator supplied it
-	Candidates           []candidateEntry     `json:"candidates,omitempty"`
-	Rotation             rotationEntry        `json:"rotation,omitzero"`
-	AllowedUsernames     []string             `json:"allowed_usernames"`
-	AllowedServerHosts   []string             `json:"allowed_server_hosts,omitempty"`
-	CACert               string               `json:"ca_cert,omitempty"`
-	Timeout              time.Duration        `json:"timeout"`
-	Modified             time.Time            `json:"modified"`
-	Revision             int64                `json:"writes"`
+	ID                       string               `json:"id"`
+	LoginRevision            int64                `json:"basis"` // increases when a field that affects the login changes
+	Kind                     oracle.DirectoryKind `json:"type"`
+	URL                      string               `json:"url"`
+	UserOrClientID           string               `json:"user"`   // user name, or client ID
+	Secret                   secret.Stored        `json:"secret"` // password, or client secret
+	StoredPasswordEverWorked bool                 `json:"logged_in,omitempty"`
+	AnyPasswordEverWorked    bool                 `json:"known_user,omitempty"`
+	PreviousPassword         secret.Stored        `json:"previous,omitzero"`
+	PreviousSetAt            time.Time            `json:"previous_set,omitzero"`
+	PasswordGenerated        bool                 `json:"own,omitempty"` // true if the engine generated the secret, false if an operator supplied it
+	Candidates               []candidateEntry     `json:"candidates,omitempty"`
+	Rotation                 rotationEntry        `json:"rotation,omitzero"`
+	AllowedUsernames         []string             `json:"allowed_usernames"`
+	AllowedServerHosts       []string             `json:"allowed_server_hosts,omitempty"`
+	CACert                   string               `json:"ca_cert,omitempty"`
+	Timeout                  time.Duration        `json:"timeout"`
+	Modified                 time.Time            `json:"modified"`
+	Revision                 int64                `json:"writes"`
 
 	AllowedIntegrations []string  `json:"allowed_integrations,omitempty"` // patterns; an empty list allows all
 	PasswordSetTime     time.Time `json:"password_set_time,omitzero"`     // zero in older entries, so call EffectivePasswordSetTime instead
 	Policy              string    `json:"policy,omitempty"`               // the policy for the directory's own password, or empty
-	// Pods lists the addresses of the pods that belong to an identity domain; at any other address, the directory sets passwords only if
+	// BoundPodURLs lists the addresses of the pods that belong to an identity domain; at any other address, the directory sets passwords only if
 	// allowed_server_hosts lists it exactly. Pods is nil if an earlier release wrote the entry, and empty until a pod has accepted a login.
 	// It may begin with NoFirstPod.
-	Pods []string `json:"pods,omitzero"`
+	BoundPodURLs []string `json:"pods,omitzero"`
 }
 
 func (e DirectoryEntry) withoutSecret() DirectoryEntry {
@@ -74,17 +74,17 @@ func (e DirectoryEntry) Passwords() PasswordsEntry {
 	}
 
 	return PasswordsEntry{
-		Username:             e.UserOrClientID,
-		Password:             e.Secret,
-		LoginRevision:        e.LoginRevision,
-		StoredPasswordWorked: e.StoredPasswordWorked,
-		AnyPasswordWorked:    e.AnyPasswordWorked,
-		PreviousPassword:     e.PreviousPassword,
-		PreviousSetAt:        e.PreviousSetAt,
-		Candidates:           e.Candidates,
-		PasswordGenerated:    e.PasswordGenerated,
-		PasswordSetTime:      e.EffectivePasswordSetTime(),
-		PasswordSetSource:    source,
+		Username:                 e.UserOrClientID,
+		Password:                 e.Secret,
+		LoginRevision:            e.LoginRevision,
+		StoredPasswordEverWorked: e.StoredPasswordEverWorked,
+		AnyPasswordEverWorked:    e.AnyPasswordEverWorked,
+		PreviousPassword:         e.PreviousPassword,
+		PreviousSetAt:            e.PreviousSetAt,
+		Candidates:               e.Candidates,
+		PasswordGenerated:        e.PasswordGenerated,
+		PasswordSetTime:          e.EffectivePasswordSetTime(),
+		PasswordSetSource:        source,
 	}
 }
 
@@ -97,8 +97,8 @@ func (e DirectoryEntry) withPasswords(cred account.Credential) DirectoryEntry {
 
 	e.Secret = passwords.Password
 	e.LoginRevision = passwords.LoginRevision
-	e.StoredPasswordWorked = passwords.StoredPasswordWorked
-	e.AnyPasswordWorked = passwords.AnyPasswordWorked
+	e.StoredPasswordEverWorked = passwords.StoredPasswordEverWorked
+	e.AnyPasswordEverWorked = passwords.AnyPasswordEverWorked
 	e.PreviousPassword = passwords.PreviousPassword
 	e.PreviousSetAt = passwords.PreviousSetAt
 	e.Candidates = passwords.Candidates
@@ -125,20 +125,20 @@ func (e DirectoryEntry) Clone() DirectoryEntry {
 // ToAccount converts the entry to its type in package account.
 func (e DirectoryEntry) ToAccount(name string) account.Directory {
 	return account.Directory{
-		Name:                name,
-		ID:                  e.ID,
-		LoginRevision:       e.LoginRevision,
-		Kind:                e.Kind,
-		URL:                 e.URL,
-		UserOrClientID:      e.UserOrClientID,
-		AllowedUsernames:    e.AllowedUsernames,
-		AllowedServerHosts:  e.AllowedServerHosts,
-		AllowedIntegrations: e.AllowedIntegrations,
-		Pods:                e.Pods,
-		Phase:               e.Rotation.Phase(),
-		Rotating:            e.HasUnsettledRotation(),
-		RotatingSince:       e.Rotation.progress().Began,
-		ProbeUser:           ProbeUser(e),
+		Name:                 name,
+		ID:                   e.ID,
+		LoginRevision:        e.LoginRevision,
+		Kind:                 e.Kind,
+		URL:                  e.URL,
+		UserOrClientID:       e.UserOrClientID,
+		AllowedUsernames:     e.AllowedUsernames,
+		AllowedServerHosts:   e.AllowedServerHosts,
+		AllowedIntegrations:  e.AllowedIntegrations,
+		BoundPodURLs:         e.BoundPodURLs,
+		Phase:                e.Rotation.Phase(),
+		HasUnsettledRotation: e.HasUnsettledRotation(),
+		RotatingSince:        e.Rotation.progress().Began,
+		ProbeUser:            ProbeUser(e),
 	}
 }
 
@@ -176,14 +176,14 @@ func (c *Cache) Directory(name string) (CachedDirectory, bool) {
 func (c *Cache) watchingDirectoryID(user account.ID) string {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	return c.directories[c.integrations[c.owners[user]].Entry.Directory].Entry.ID
+	return c.directories[c.integrations[c.integrationNameByAccount[user]].Entry.Directory].Entry.ID
 }
 
 // UsesAccount reports whether an integration or a directory logs in with an account.
 func (c *Cache) UsesAccount(user account.ID) bool {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	_, owned := c.owners[user]
+	_, owned := c.integrationNameByAccount[user]
 	return owned || c.directoryCountByAccount[user] > 0
 }
 
@@ -196,7 +196,7 @@ func (c *Cache) anyAccountShared(accounts ...account.ID) bool {
 
 func (c *Cache) anyAccountSharedLocked(accounts []account.ID) bool {
 	return slices.ContainsFunc(accounts, func(a account.ID) bool {
-		_, owned := c.owners[a]
+		_, owned := c.integrationNameByAccount[a]
 		return c.directoryCountByAccount[a] > 1 || (owned && c.directoryCountByAccount[a] > 0)
 	})
 }
@@ -222,7 +222,7 @@ func (s *Store) LoadDirectory(ctx context.Context, name string) (account.Directo
 // DirectoryWithFingerprint converts an entry to an account.Directory that includes the fingerprint of its secret.
 func (s *Store) DirectoryWithFingerprint(ctx context.Context, name string, entry DirectoryEntry) (account.Directory, error) {
 	directory := entry.ToAccount(name)
-	directory.LookupDirectoryID = s.cache.watchingDirectoryID(directory.Account())
+	directory.OwnUserLookupDirectoryID = s.cache.watchingDirectoryID(directory.Account())
 	fingerprint, err := s.fingerprints.fingerprint(ctx, directory.Account(), entry.Secret.Value)
 	directory.Fingerprint = fingerprint
 	return directory, err
@@ -243,7 +243,7 @@ func (s *Store) SaveBackdatedHealth(ctx context.Context, loaded account.Director
 			return nil
 		}
 
-		firstLogin := look.Login == oracle.LoginAccepted && !cached.Entry.StoredPasswordWorked
+		firstLogin := look.Login == oracle.LoginAccepted && !cached.Entry.StoredPasswordEverWorked
 		if firstLogin && cached.Entry.Kind == oracle.FusionDirectory {
 			if err := s.markDirectoryVerified(ctx, tx, loaded); err != nil {
 				return err
@@ -256,7 +256,7 @@ func (s *Store) SaveBackdatedHealth(ctx context.Context, loaded account.Director
 		// Most lookups change only the health's timestamps. Such a change is applied to the cache, but not written to storage.
 		if !worthStoring {
 			next.LastSuccess = cached.Health.LastSuccess // the new time was not stored, so do not cache it either
-			tx.publish(setHealth(name, next))
+			tx.applyToCache(setHealth(name, next))
 			return nil
 		}
 
@@ -267,7 +267,7 @@ func (s *Store) SaveBackdatedHealth(ctx context.Context, loaded account.Director
 		if next.State != cached.Health.State {
 			s.vault.Logger().Info("directory changed state", "directory", name, "from", string(cached.Health.State), "to", string(next.State))
 		}
-		tx.publish(setHealth(name, next))
+		tx.applyToCache(setHealth(name, next))
 		return nil
 	})
 }
@@ -278,8 +278,8 @@ func (s *Store) markDirectoryVerified(ctx context.Context, tx *EntryWriter, load
 	if err != nil || !found || entry.ID != loaded.ID || entry.LoginRevision != loaded.LoginRevision {
 		return err
 	}
-	entry.StoredPasswordWorked = true
-	entry.AnyPasswordWorked = true
+	entry.StoredPasswordEverWorked = true
+	entry.AnyPasswordEverWorked = true
 	entry.Revision++
 	return tx.PutDirectory(ctx, loaded.Name, entry)
 }
@@ -292,7 +292,7 @@ func (c *Cache) DirectoryStatus(mount, name string, k CachedDirectory, now time.
 	d.Mount = shell.Mount(mount)
 	d.PasswordExpiry = policy.ExpiryTimes(k.Entry.EffectivePasswordSetTime())
 	expired := !d.PasswordExpiry.Expiry.IsZero() && !now.Before(d.PasswordExpiry.Expiry)
-	d.PasswordsMayHaveEnded = account.NearPasswordLoginsEnd(end, expired, now) || len(c.integrationsWithLoginsEnded(d.URL)) > 0
+	d.PasswordsMayHaveEnded = account.NearOrPastPasswordLoginsEnd(end, expired, now) || len(c.integrationsWithLoginsEnded(d.URL)) > 0
 	return wording.DirectoryStatusOf(d, k.Health, c.LedgerOf(d.Account()), policy, now)
 }
 
@@ -348,7 +348,7 @@ func (c *Cache) DirectorySnapshot(name string, k CachedDirectory) account.Snapsh
 			Username:           entry.UserOrClientID,
 			ServerURL:          entry.URL,
 			Rotation:           state,
-			PasswordSet:        entry.EffectivePasswordSetTime(),
+			PasswordSetAt:      entry.EffectivePasswordSetTime(),
 			CredentialStoredAt: entry.EffectivePasswordSetTime(),
 		},
 		Policy:      c.DirectoryPolicy(entry),

@@ -7,24 +7,24 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// NoFirstPod is a placeholder that replaces DirectoryEntry.Pods when an identity domain's URL changes. It matches no address but keeps the
+// NoFirstPod is a placeholder that replaces DirectoryEntry.BoundPodURLs when an identity domain's URL changes. It matches no address but keeps the
 // list from being empty, so the directory is not bound to the next pod that accepts a login.
 const NoFirstPod = ""
 
 // DirectoryPodAddresses returns the addresses of the pods to which a directory is bound, or to which BindDirectoryPods would bind it.
 func (c *Cache) DirectoryPodAddresses(name string) []string {
-	pods, found := c.directoryPodsToBind(name)
+	pods, found := c.podsForUnboundDirectory(name)
 	if directory, _ := c.Directory(name); !found {
-		pods = directory.Entry.Pods
+		pods = directory.Entry.BoundPodURLs
 	}
 	return slices.DeleteFunc(append([]string{}, pods...), func(address string) bool { return address == NoFirstPod })
 }
 
-// IntegrationsOnForeignPods returns the integrations whose passwords a directory refuses to set because their pod is not one of its own,
+// ForeignPodsOfDirectory returns the integrations whose passwords a directory refuses to set because their pod is not one of its own,
 // and the addresses of those pods.
-func (c *Cache) IntegrationsOnForeignPods(name string) (integrations, addresses []string) {
+func (c *Cache) ForeignPodsOfDirectory(name string) (integrations, addresses []string) {
 	for _, integration := range c.integrationsUsingDirectory(name) {
-		if s, _ := c.Snapshot(integration); s.Integration.ForeignPodErr != nil {
+		if s, _ := c.Snapshot(integration); s.Integration.DirectoryWrongPodErr != nil {
 			integrations = append(integrations, integration)
 			addresses = append(addresses, oracle.Host(s.Integration.ServerURL))
 		}
@@ -36,11 +36,11 @@ func (c *Cache) IntegrationsOnForeignPods(name string) (integrations, addresses 
 // BindDirectoryPods stores which pods belong to a directory, unless it already has pods. They are derived from the integrations that use
 // the directory, so call BindDirectoryPods before an integration is written or deleted, and after an integration may have logged in.
 func (s *Store) BindDirectoryPods(ctx context.Context, name string) error {
-	if _, found := s.cache.directoryPodsToBind(name); !found {
+	if _, found := s.cache.podsForUnboundDirectory(name); !found {
 		return nil
 	}
 	return s.Update(ctx, DirectoryRef(name), func(tx *EntryWriter) error {
-		pods, found := s.cache.directoryPodsToBind(name)
+		pods, found := s.cache.podsForUnboundDirectory(name)
 		if !found {
 			return nil
 		}
@@ -56,21 +56,21 @@ func (s *Store) TryBindDirectoryPods(ctx context.Context, name string) {
 	}
 }
 
-// directoryPodsToBind returns the pods to store for an identity domain that has none stored, and reports whether they are known yet. If an
+// podsForUnboundDirectory returns the pods to store for an identity domain that has none stored, and reports whether they are known yet. If an
 // earlier release wrote the directory, they are the addresses of all its integrations. Otherwise the only pod is the address of the first
 // of its integrations that has logged in.
-func (c *Cache) directoryPodsToBind(name string) (pods []string, found bool) {
+func (c *Cache) podsForUnboundDirectory(name string) (pods []string, found bool) {
 	directory, _ := c.Directory(name)
-	if directory.Entry.Kind != oracle.IdentityDomain || len(directory.Entry.Pods) > 0 {
+	if directory.Entry.Kind != oracle.IdentityDomain || len(directory.Entry.BoundPodURLs) > 0 {
 		return nil, false
 	}
 
-	upgraded := directory.Entry.Pods == nil
+	upgraded := directory.Entry.BoundPodURLs == nil
 	pods = []string{}
 	for _, integration := range c.integrationsUsingDirectory(name) {
 		entry, _ := c.EntryOf(integration)
 		snapshot, _ := c.Snapshot(integration)
-		loggedIn := slices.ContainsFunc(entry.Logins(), func(l LoginWithFieldNames) bool { return l.AnyPasswordWorked }) ||
+		loggedIn := slices.ContainsFunc(entry.Logins(), func(l LoginWithFieldNames) bool { return l.AnyPasswordEverWorked }) ||
 			!snapshot.TokenRecord().LastSuccess.IsZero()
 		switch address := oracle.Host(entry.ServerURL); {
 		case upgraded && !slices.Contains(pods, address):
@@ -88,7 +88,7 @@ func (c *Cache) directoryPodsToBind(name string) (pods []string, found bool) {
 // directory's lock.
 func (tx *EntryWriter) AddPodToDirectory(ctx context.Context, name, fromURL, toURL string) error {
 	directory, _ := tx.store.cache.Directory(name)
-	pods := directory.Entry.Pods
+	pods := directory.Entry.BoundPodURLs
 	address := oracle.Host(toURL)
 	fromOwnPod := len(pods) > 0 && directory.Entry.ToAccount(name).CheckAddressAllowed(fromURL) == nil
 	if !fromOwnPod || slices.Contains(pods, address) {
@@ -103,6 +103,6 @@ func (tx *EntryWriter) putDirectoryPods(ctx context.Context, name string, pods [
 	if err != nil {
 		return err
 	}
-	entry.Pods = pods
+	entry.BoundPodURLs = pods
 	return tx.PutDirectory(ctx, name, entry)
 }

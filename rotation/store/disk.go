@@ -32,7 +32,7 @@ type jsonStorage struct {
 }
 
 // get reads an entry into target and reports whether it exists.
-func (d jsonStorage) get(ctx context.Context, key string, target versioned) (bool, error) {
+func (d jsonStorage) get(ctx context.Context, key string, target storedStruct) (bool, error) {
 	entry, err := d.storage.Get(ctx, key)
 	if err != nil {
 		return false, fmt.Errorf("read %s from storage: %w", keyDisplayName(key), storageError{err})
@@ -54,14 +54,14 @@ func (d jsonStorage) get(ctx context.Context, key string, target versioned) (boo
 }
 
 // putOrDelete stores value, or deletes the key if value is nil.
-func (d jsonStorage) putOrDelete(ctx context.Context, key string, value versioned) error {
+func (d jsonStorage) putOrDelete(ctx context.Context, key string, value storedStruct) error {
 	if value == nil {
 		return d.delete(ctx, key)
 	}
 	return d.put(ctx, key, value)
 }
 
-func (d jsonStorage) put(ctx context.Context, key string, value versioned) error {
+func (d jsonStorage) put(ctx context.Context, key string, value storedStruct) error {
 	value.storedHeader().StorageVersion = passwordStorageVersion
 	if later, is := value.(interface{ minVersion() int }); is {
 		value.storedHeader().StorageVersion = later.minVersion()
@@ -71,14 +71,14 @@ func (d jsonStorage) put(ctx context.Context, key string, value versioned) error
 	if err != nil {
 		return fmt.Errorf("encode %s for storage: %w", keyDisplayName(key), err)
 	}
-	if err := d.creds.write(key, func() error { return d.storage.Put(ctx, entry) }); err != nil {
+	if err := d.creds.bypassDuringWrite(key, func() error { return d.storage.Put(ctx, entry) }); err != nil {
 		return fmt.Errorf("write %s to storage: %w", keyDisplayName(key), storageError{err})
 	}
 	return nil
 }
 
 func (d jsonStorage) delete(ctx context.Context, key string) error {
-	if err := d.creds.write(key, func() error { return d.storage.Delete(ctx, key) }); err != nil {
+	if err := d.creds.bypassDuringWrite(key, func() error { return d.storage.Delete(ctx, key) }); err != nil {
 		return fmt.Errorf("delete %s from storage: %w", keyDisplayName(key), storageError{err})
 	}
 	return nil

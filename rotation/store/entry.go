@@ -23,7 +23,7 @@ const (
 )
 
 // newEntry returns the value into which an entry of this kind is decoded.
-func (k EntryKind) newEntry() versioned {
+func (k EntryKind) newEntry() storedStruct {
 	switch k {
 	case KindIntegration:
 		return &IntegrationEntry{}

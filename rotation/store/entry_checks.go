@@ -69,8 +69,8 @@ func matchedLogins(old, next Entry) iter.Seq2[LoginWithFieldNames, LoginWithFiel
 	}
 }
 
-// CheckEntry returns an error if the entry's host is not allowed, or if it names an entry that does not exist.
-func CheckEntry(c *Cache, entry Entry) error {
+// CheckHostAndReferences returns an error if the entry's host is not allowed, or if it names an entry that does not exist.
+func CheckHostAndReferences(c *Cache, entry Entry) error {
 	hosts := c.Config().AllowedHosts
 	if disallowed := disallowedEndpoints(hosts, entry); len(disallowed) > 0 {
 		return NewHostNotAllowedError(hosts, disallowed[0].URLFieldName, disallowed[0].URL)
@@ -181,9 +181,9 @@ func existsLocked(c *Cache, ref Reference) (found bool) {
 	return found
 }
 
-// ruleViolationMessages returns a message for each validation rule that a stored integration breaks while remaining usable. The caller must
+// entryValidationMessages returns a message for each validation rule that a stored integration breaks while remaining usable. The caller must
 // hold c.mu.
-func ruleViolationMessages(c *Cache, name string, entry IntegrationEntry) []string {
+func entryValidationMessages(c *Cache, name string, entry IntegrationEntry) []string {
 	var messages []string
 	for _, ref := range entry.References() {
 		damagedPolicy := ref.Kind == policyPrefix && c.damagedPolicies[ref.Name]
@@ -204,7 +204,7 @@ func ruleViolationMessages(c *Cache, name string, entry IntegrationEntry) []stri
 		_, err := ParseProxyURL(entry.ProxyURL, entry.ServerURL)
 		report(err)
 	}
-	for _, user := range entry.signedUsers() {
+	for _, user := range entry.signerUserKeys() {
 		report(checkUserNotTaken(name, c.signedUsers[user]...))
 	}
 	if entry.Signer != "" && !entry.MustMatchSignerPod { // with MustMatchSignerPod, CheckSignerServes refuses the token instead

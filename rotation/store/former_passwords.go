@@ -35,9 +35,9 @@ func (s *Store) fingerprintOnAnyPod(ctx context.Context, p *PasswordsEntry) (loc
 	return s.fingerprints.fingerprint(ctx, p.userIDWithoutPod(), p.Password.Value)
 }
 
-// IsFormerPassword reports whether p's password was removed from an integration with p's user name, on any pod, within the retention period
+// IsRemovedPassword reports whether p's password was removed from an integration with p's user name, on any pod, within the retention period
 // of the audit record.
-func (s *Store) IsFormerPassword(ctx context.Context, p PasswordsEntry) (bool, error) {
+func (s *Store) IsRemovedPassword(ctx context.Context, p PasswordsEntry) (bool, error) {
 	fingerprint, err := s.fingerprintOnAnyPod(ctx, &p)
 	if err != nil {
 		return false, err
@@ -50,9 +50,9 @@ func (s *Store) IsFormerPassword(ctx context.Context, p PasswordsEntry) (bool, e
 	return found, nil
 }
 
-// ageAtLastRemoval returns the age that p's password had when it was last removed from an integration, or zero if no removal is known. The
+// passwordAgeWhenRemoved returns the age that p's password had when it was last removed from an integration, or zero if no removal is known. The
 // argument recent holds the audit events that are stored in the integration's entry.
-func (s *Store) ageAtLastRemoval(ctx context.Context, p *PasswordsEntry, recent []account.AuditEvent) (account.AuditAge, error) {
+func (s *Store) passwordAgeWhenRemoved(ctx context.Context, p *PasswordsEntry, recent []account.AuditEvent) (account.AuditAge, error) {
 	fingerprint, err := s.fingerprintOnAnyPod(ctx, p)
 	if err != nil {
 		return account.AuditAge{}, err
@@ -88,7 +88,7 @@ func (s *Store) saveFormerPasswordAges(ctx context.Context, event account.AuditE
 
 // deleteFormerPasswordAges deletes what saveFormerPasswordAges stored for an event, unless a later event has stored it again.
 func (s *Store) deleteFormerPasswordAges(ctx context.Context, eventID string) error {
-	var audit auditEntry
+	var audit auditEventEntry
 	if _, err := s.disk.get(ctx, auditPrefix+eventID, &audit); StorageFailed(err) {
 		return err
 	}

@@ -13,8 +13,8 @@ import (
 // FormerUsers returns the users that have left the integration. Earlier releases remembered only the standby of a retired pair.
 func (e IntegrationEntry) FormerUsers() []account.FormerUser {
 	users := slices.Clone(e.Former)
-	if e.RetiredStandby != "" {
-		users = append(users, account.FormerUser{Username: e.RetiredStandby, RemovedAt: e.Modified})
+	if e.LegacyFormerStandbyUser != "" {
+		users = append(users, account.FormerUser{Username: e.LegacyFormerStandbyUser, RemovedAt: e.Modified})
 	}
 	return users
 }
@@ -61,7 +61,7 @@ func WithFormerUsers(old, next IntegrationEntry, now time.Time) IntegrationEntry
 		users = append(users, account.FormerUser{Username: old.Username, RemovedAt: now, ReplacedOnServerURL: old.Client.DomainURL, IsOAuthClient: true})
 	}
 	if old.Standby != nil {
-		standby := account.FormerUser{Username: old.Standby.Username, RemovedAt: now, NeverLoggedIn: !old.Standby.AnyPasswordWorked}
+		standby := account.FormerUser{Username: old.Standby.Username, RemovedAt: now, NeverLoggedIn: !old.Standby.AnyPasswordEverWorked}
 		if next.Standby != nil { // next is still a pair, so a standby that it lacks was replaced and not just removed
 			standby.ReplacedOnServerURL = old.ServerURL
 		}
@@ -70,7 +70,7 @@ func WithFormerUsers(old, next IntegrationEntry, now time.Time) IntegrationEntry
 
 	// The listed users that next no longer has become its former users.
 	next.Former = nil
-	next.RetiredStandby = ""
+	next.LegacyFormerStandbyUser = ""
 	for _, user := range users {
 		if next.accountOf(user) != old.accountOf(user) { // the write changes the pod, but this user belongs to the old one
 			user.ReplacedOnServerURL = old.ServerURL
@@ -121,11 +121,11 @@ func (e *IntegrationEntry) RemoveFormerUser(username string) bool {
 
 // ListPasswordResetTargets returns the users that an invalidation considers, whose passwords Vault does not hold: the integration's own user if
 // PasswordResetCoversOwnUser is true, and its former users.
-func (c *Cache) ListPasswordResetTargets(name string, entry IntegrationEntry) (targets []account.ResetTarget) {
+func (c *Cache) ListPasswordResetTargets(name string, entry IntegrationEntry) (targets []account.PasswordResetTarget) {
 	if entry.PasswordResetCoversOwnUser() {
-		targets = append(targets, account.ResetTarget{
+		targets = append(targets, account.PasswordResetTarget{
 			FormerUser:          account.FormerUser{Username: entry.Username, LastInvalidation: entry.LastInvalidation},
-			UsedByIntegration:   true,
+			StillUsedWithTokens: true,
 			PasswordNeverStored: !entry.PasswordRetired(),
 			PasswordResetWaived: entry.PasswordResetWaived,
 			UsedByOtherEntry:    c.usedByOther(entry.Account(), name),
@@ -134,7 +134,7 @@ func (c *Cache) ListPasswordResetTargets(name string, entry IntegrationEntry) (t
 
 	for _, user := range entry.FormerUsers() {
 		if !user.IsOAuthClient {
-			targets = append(targets, account.ResetTarget{FormerUser: user, UsedByOtherEntry: c.usedByOther(entry.accountOf(user), name)})
+			targets = append(targets, account.PasswordResetTarget{FormerUser: user, UsedByOtherEntry: c.usedByOther(entry.accountOf(user), name)})
 		}
 	}
 
@@ -145,7 +145,7 @@ func (c *Cache) ListPasswordResetTargets(name string, entry IntegrationEntry) (t
 		asUser.Username = target.Username
 		asUser.Standby = nil
 
-		targets[i].LoginsEnded = loginsEnded
+		targets[i].PodEndedPasswordLogins = loginsEnded
 		targets[i].Integration = c.SnapshotWithoutCheckResults(name, asUser).Integration
 		targets[i].Ledger = c.LedgerOf(entry.accountOf(target.FormerUser))
 	}
@@ -157,13 +157,13 @@ func (c *Cache) ListPasswordResetTargets(name string, entry IntegrationEntry) (t
 func (c *Cache) usedByOther(user account.ID, name string) bool {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	owner, owned := c.owners[user]
+	owner, owned := c.integrationNameByAccount[user]
 	return (owned && owner != name) || c.directoryCountByAccount[user] > 0
 }
 
-// PasswordInvalidated reports whether an integration's old passwords were invalidated, and no directory has shown that the user's password
+// OldPasswordsStillInvalid reports whether an integration's old passwords were invalidated, and no directory has shown that the user's password
 // was changed afterwards.
-func (c *Cache) PasswordInvalidated(entry IntegrationEntry) bool {
+func (c *Cache) OldPasswordsStillInvalid(entry IntegrationEntry) bool {
 	return entry.OldPasswordsInvalidated && (entry.LastInvalidation.BeganAt.IsZero() || !c.LedgerOf(entry.Account()).PasswordChangedSinceLogin())
 }
 
@@ -178,7 +178,7 @@ func (c *Cache) podEndedPasswords(name string, now time.Time) bool {
 		s, _ := c.Snapshot(other)
 		return s.DomainShowsLoginsEnded()
 	})
-	return snapshot.PodEndedPasswords(found, now)
+	return snapshot.PodEndedPasswordLogins(found, now)
 }
 
 // SaveInvalidation stores the progress of the invalidation of a user's password, together with its audit event. The argument loaded is the
@@ -233,8 +233,8 @@ func (s *Store) editIntegration(
 		}
 
 		entry := stored.Clone()
-		entry.Former = entry.FormerUsers() // merges in RetiredStandby from earlier releases, so that edit sees all former users in one list
-		entry.RetiredStandby = ""
+		entry.Former = entry.FormerUsers() // merges in LegacyFormerStandbyUser from earlier releases, so that edit sees all former users in one list
+		entry.LegacyFormerStandbyUser = ""
 		entry.Revision++
 		if err := edit(&entry); err != nil {
 			return err
@@ -247,7 +247,7 @@ func (s *Store) editIntegration(
 			return err
 		}
 
-		tx.publish(editIntegration(name, func(k *CachedIntegration) { k.Entry = entry }))
+		tx.applyToCache(editIntegration(name, func(k *CachedIntegration) { k.Entry = entry }))
 		return nil
 	})
 }

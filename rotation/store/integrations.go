@@ -51,7 +51,7 @@ func (s *Store) LoadIntegration(ctx context.Context, name string, side account.S
 
 	// Take the results of earlier checks from the cache. If the cached entry is outdated, read them from storage instead.
 	cached, found := s.cache.Integration(name)
-	results := cached.checkResults
+	results := cached.cachedRecordEntry
 	if !found || cached.Entry.ID != entry.ID || cached.Entry.Revision != entry.Revision {
 		s.reload(ctx, IntegrationRef(name)) // SaveRecord compares with the cache, and would discard the check's result if it stayed stale
 		if results, err = s.cache.readRecord(ctx, name); err != nil {
@@ -59,7 +59,7 @@ func (s *Store) LoadIntegration(ctx context.Context, name string, side account.S
 		}
 	}
 
-	snapshot := s.cache.SnapshotOfCached(name, CachedIntegration{Entry: entry, checkResults: results})
+	snapshot := s.cache.SnapshotOfCached(name, CachedIntegration{Entry: entry, cachedRecordEntry: results})
 	passwords := entry.PasswordsEntry
 	if side == account.SideStandby && entry.Standby != nil {
 		snapshot = *snapshot.Standby
@@ -160,7 +160,7 @@ func (s *Store) MakeCheckDue(ctx context.Context, name string, change account.Lo
 func (s *Store) markPasswordVerified(
 	ctx context.Context, tx *EntryWriter, name string, checked account.Snapshot, stored CachedIntegration, at time.Time,
 ) (CachedIntegration, error) {
-	passwords := stored.Entry.passwordsOf(checked.Integration)
+	passwords := stored.Entry.passwordsIfLoginUnchanged(checked.Integration)
 	if passwords == nil || (passwords.unchangedByAcceptedLogin(at) && !s.ageNeedsDirectoryDate(&stored.Entry, passwords)) {
 		return stored, nil
 	}
@@ -170,7 +170,7 @@ func (s *Store) markPasswordVerified(
 		return stored, err
 	}
 
-	passwords = entry.passwordsOf(checked.Integration)
+	passwords = entry.passwordsIfLoginUnchanged(checked.Integration)
 	if passwords == nil {
 		return stored, nil
 	}
@@ -182,8 +182,8 @@ func (s *Store) markPasswordVerified(
 	return stored, err
 }
 
-// passwordsOf returns the passwords of the given account, or nil if its login has changed since the caller loaded it.
-func (e *IntegrationEntry) passwordsOf(checked account.Integration) *PasswordsEntry {
+// passwordsIfLoginUnchanged returns the passwords of the given account, or nil if its login has changed since the caller loaded it.
+func (e *IntegrationEntry) passwordsIfLoginUnchanged(checked account.Integration) *PasswordsEntry {
 	switch {
 	case e.ID != checked.ID:
 	case e.LoginRevision == checked.LoginRevision:
@@ -215,12 +215,12 @@ func (s *Store) DeleteLedger(ctx context.Context, user account.ID) error {
 	return s.writeLedger(ctx, user, lockout.Ledger{}, nil)
 }
 
-func (s *Store) writeLedger(ctx context.Context, user account.ID, ledger lockout.Ledger, value versioned) error {
+func (s *Store) writeLedger(ctx context.Context, user account.ID, ledger lockout.Ledger, value storedStruct) error {
 	return s.update(ctx, func(tx *EntryWriter) error {
 		key := ledgerKey(user)
 		err := tx.putOrDeleteKey(ctx, ParseLabel(key), key, value)
 		if err == nil && !reflect.DeepEqual(s.cache.LedgerOf(user), ledger) {
-			tx.publish(setLedger(user, ledger))
+			tx.applyToCache(setLedger(user, ledger))
 		}
 		return err
 	})

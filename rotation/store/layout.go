@@ -54,8 +54,8 @@ type storageHeader struct {
 
 func (h *storageHeader) storedHeader() *storageHeader { return h }
 
-// versioned is implemented by every stored struct, through its embedded header.
-type versioned interface{ storedHeader() *storageHeader }
+// storedStruct is implemented by every stored struct, through its embedded header.
+type storedStruct interface{ storedHeader() *storageHeader }
 
 // Config holds the settings of the mount. It is stored under config:
 //
@@ -63,14 +63,14 @@ type versioned interface{ storedHeader() *storageHeader }
 //	 "max_concurrent_checks": 16, "max_concurrent_checks_per_host": 4, "disable_automated_sweep": false}
 type Config struct {
 	storageHeader
-	AllowedHosts     []string       `json:"allowed_hosts"`
-	PasswordEndDate  string         `json:"password_end_date,omitempty"` // a date, "never", or empty for the default
-	MaxChecks        int            `json:"max_concurrent_checks"`
-	MaxChecksPerHost int            `json:"max_concurrent_checks_per_host"`
-	AuditRetention   time.Duration  `json:"audit_retention,omitempty"` // zero means DefaultAuditRetention
-	LookupPeriod     *time.Duration `json:"lookup_period,omitempty"`   // nil means DefaultLookupPeriod
-	DisableSweep     bool           `json:"disable_automated_sweep"`
-	Modified         time.Time      `json:"modified,omitzero"`
+	AllowedHosts               []string       `json:"allowed_hosts"`
+	PasswordEndDate            string         `json:"password_end_date,omitempty"` // a date, "never", or empty for the default
+	MaxConcurrentChecks        int            `json:"max_concurrent_checks"`
+	MaxConcurrentChecksPerHost int            `json:"max_concurrent_checks_per_host"`
+	AuditRetention             time.Duration  `json:"audit_retention,omitempty"` // zero means DefaultAuditRetention
+	LookupPeriod               *time.Duration `json:"lookup_period,omitempty"`   // nil means DefaultLookupPeriod
+	DisableSweep               bool           `json:"disable_automated_sweep"`
+	Modified                   time.Time      `json:"modified,omitzero"`
 }
 
 // A policyEntry is stored under policy/NAME:
@@ -120,10 +120,10 @@ type IntegrationEntry struct {
 	Disabled      bool      `json:"disabled,omitempty"`
 	NoAutoRotate  bool      `json:"no_auto_rotate,omitempty"`
 	Modified      time.Time `json:"modified"`
-	// Former lists the users that were removed from the integration. Read it through FormerUsers, which adds RetiredStandby, the removed
+	// Former lists the users that were removed from the integration. Read it through FormerUsers, which adds LegacyFormerStandbyUser, the removed
 	// standby user that only earlier releases stored.
-	Former         []account.FormerUser `json:"former_users,omitempty"`
-	RetiredStandby string               `json:"retired_standby,omitempty"`
+	Former                  []account.FormerUser `json:"former_users,omitempty"`
+	LegacyFormerStandbyUser string               `json:"retired_standby,omitempty"`
 	// The next four fields apply to an integration without a password. LastInvalidation is the last reset of its user's password.
 	// OldPasswordsInvalidated is set if no user, current or former, was then left to reset; earlier releases set it without a login to
 	// prove the reset, and stored no LastInvalidation. PasswordResetWaived is set if an operator has named the integration's own user in
@@ -149,29 +149,29 @@ type IntegrationEntry struct {
 //	 "events": [{"seq": 1, "time": "2027-01-04T09:00:00Z", "kind": "write", "reason": "logged_in"}]}
 type recordEntry struct {
 	storageHeader
-	Record          account.Record   `json:"record"`
-	Standby         *account.Record  `json:"standby,omitzero"`
-	Token           *account.Record  `json:"token,omitzero"` // the results of token checks
-	PasswordReaders []PasswordReader `json:"password_readers,omitempty"`
-	TokenRead       time.Time        `json:"token_read,omitzero"`
-	ReadsSince      time.Time        `json:"reads_since,omitzero"` // when the engine began to record who reads the password
-	Roles           account.Roles    `json:"roles,omitzero"`
+	Record             account.Record   `json:"record"`
+	Standby            *account.Record  `json:"standby,omitzero"`
+	Token              *account.Record  `json:"token,omitzero"` // the results of token checks
+	PasswordReaders    []PasswordReader `json:"password_readers,omitempty"`
+	TokenReadAt        time.Time        `json:"token_read,omitzero"`
+	ReadsRecordedSince time.Time        `json:"reads_since,omitzero"` // when the engine began to record who reads the password
+	Roles              account.Roles    `json:"roles,omitzero"`
 	// RecentEvents holds the latest history events. They are kept here so that one write stores both the events and their sequence counter,
 	// Record.ReportedState.Seq. Earlier releases stored all events in historyEntry.
 	RecentEvents []account.Event `json:"events,omitempty"`
 }
 
-func (e recordEntry) results() checkResults {
+func (e recordEntry) results() cachedRecordEntry {
 	recent := account.History{IntegrationID: e.Record.Subject.IntegrationID, Events: e.RecentEvents}
-	return checkResults{
-		Record:          e.Record,
-		standbyRecord:   e.Standby,
-		TokenRecord:     e.Token,
-		passwordReaders: e.PasswordReaders,
-		tokenRead:       e.TokenRead,
-		RecentEvents:    recent,
-		ReadsSince:      e.ReadsSince,
-		Roles:           e.Roles,
+	return cachedRecordEntry{
+		Record:             e.Record,
+		standbyRecord:      e.Standby,
+		TokenRecord:        e.Token,
+		passwordReaders:    e.PasswordReaders,
+		tokenReadAt:        e.TokenReadAt,
+		RecentEvents:       recent,
+		ReadsRecordedSince: e.ReadsRecordedSince,
+		Roles:              e.Roles,
 	}
 }
 
@@ -241,8 +241,8 @@ func (e IntegrationEntry) Login() oracle.Login {
 	return oracle.Login{Username: e.Username, Password: e.Password.Value}
 }
 
-// ProxyLogin returns the login that the integration's proxy accepts. Rotations do not change it.
-func (e IntegrationEntry) ProxyLogin() oracle.Login {
+// AgentProxyLogin returns the login that the integration's proxy accepts. Rotations do not change it.
+func (e IntegrationEntry) AgentProxyLogin() oracle.Login {
 	return oracle.Login{Username: cmp.Or(e.ProxyUsername, e.Username), Password: e.ProxyPassword.Value}
 }
 
@@ -279,7 +279,7 @@ func (e IntegrationEntry) ToAccount(name string) account.Integration {
 		CredentialStoredAt: e.CredentialStoredAt,
 		Modules:            e.Modules,
 		Probes:             probes,
-		PasswordSet:        e.PasswordSetTime,
+		PasswordSetAt:      e.PasswordSetTime,
 		AgeAssumed:         e.PasswordSetSource == SetAssumed,
 		Directory:          e.Directory,
 		PausedUntil:        e.PausedUntil,
@@ -296,13 +296,13 @@ func (e IntegrationEntry) standbyToAccount(name string) account.Integration {
 	integration := e.ToAccount(name)
 	integration.LoginRevision = e.Standby.LoginRevision
 	integration.Username = e.Standby.Username
-	integration.PasswordSet = e.Standby.PasswordSetTime
+	integration.PasswordSetAt = e.Standby.PasswordSetTime
 	integration.AgeAssumed = e.Standby.PasswordSetSource == SetAssumed
 	integration.CredentialStoredAt = e.Standby.PasswordSetTime
 	integration.Disabled = false
 	integration.Rotation.IsStandbyAccount = true
 	integration.Rotation.Candidates = e.Standby.CandidateCount()
-	integration.Rotation.StoredPasswordWorked = e.Standby.StoredPasswordWorked
+	integration.Rotation.StoredPasswordEverWorked = e.Standby.StoredPasswordEverWorked
 	integration.Rotation.PasswordGenerated = e.Standby.PasswordGenerated
 	integration.Rotation.HasPreviousPassword = !e.Standby.PreviousPassword.IsZero()
 	return integration
@@ -329,7 +329,7 @@ func (e IntegrationEntry) rotationState() account.RotationStatus {
 	state.Method = e.RotationMethod()
 	state.Pair = e.Standby != nil
 	state.Candidates = e.CandidateCount()
-	state.StoredPasswordWorked = e.StoredPasswordWorked
+	state.StoredPasswordEverWorked = e.StoredPasswordEverWorked
 	state.PasswordGenerated = e.PasswordGenerated
 	state.HasPreviousPassword = !e.PreviousPassword.IsZero()
 	return state

@@ -25,12 +25,12 @@ const MoveLifetime = 7 * account.Day
 //	 "expiry_time": "2027-01-04T09:00:00Z"}
 type MoveApproval struct {
 	storageHeader
-	Name    string    `json:"-"`
-	ID      string    `json:"id"` // new with each write
-	From    string    `json:"server_url"`
-	To      string    `json:"new_server_url"`
-	CACert  *string   `json:"new_ca_cert,omitempty"` // nil leaves each entry's CA certificate unchanged
-	Expires time.Time `json:"expiry_time"`
+	ApprovalName string    `json:"-"`
+	ID           string    `json:"id"` // new with each write
+	From         string    `json:"server_url"`
+	To           string    `json:"new_server_url"`
+	CACert       *string   `json:"new_ca_cert,omitempty"` // nil leaves each entry's CA certificate unchanged
+	Expires      time.Time `json:"expiry_time"`
 }
 
 // Target returns an entry's endpoint after the move, and whether the move changes it.
@@ -63,7 +63,7 @@ func (m MoveApproval) auditValues() map[string]string {
 // LoadMove reads a move from storage. Moves are rare, so they are not cached.
 func (s *Store) LoadMove(ctx context.Context, name string) (move MoveApproval, err error) {
 	err = s.read(ctx, Reference{kindMove, name}, &move, usererror.UnknownMove)
-	move.Name = name
+	move.ApprovalName = name
 	return move, err
 }
 
@@ -138,9 +138,9 @@ func (tx *EntryWriter) saveEndedMoveApproval(ctx context.Context, name string) e
 	return tx.putOrDeleteKey(ctx, Reference{kindMove, name}, formerTargetPrefix+name, &endedMoveApprovalsEntry{Targets: append(targets, target)})
 }
 
-// A FormerMoveTargetDiff says how a move differs from earlier approvals with the same name that ended within the last MoveLifetime. An
+// An EarlierMoveApprovalDiff says how a move differs from earlier approvals with the same name that ended within the last MoveLifetime. An
 // operator may have reviewed one of those instead of the present approval.
-type FormerMoveTargetDiff struct {
+type EarlierMoveApprovalDiff struct {
 	// URLOrCADiffers is true if an earlier approval had another new URL or CA certificate.
 	URLOrCADiffers bool
 	// SameURLLackedCA is true if the move sets a CA certificate, and an earlier approval had the same new URL without that certificate. The
@@ -148,9 +148,9 @@ type FormerMoveTargetDiff struct {
 	SameURLLackedCA bool
 }
 
-// DiffFormerMoveTargets compares the new URL and CA certificate of a move with those of earlier approvals with the same name.
-func (s *Store) DiffFormerMoveTargets(ctx context.Context, move MoveApproval) (changes FormerMoveTargetDiff, err error) {
-	targets, err := s.endedMoveApprovals(ctx, move.Name)
+// DiffEarlierMoveApprovals compares the new URL and CA certificate of a move with those of earlier approvals with the same name.
+func (s *Store) DiffEarlierMoveApprovals(ctx context.Context, move MoveApproval) (changes EarlierMoveApprovalDiff, err error) {
+	targets, err := s.endedMoveApprovals(ctx, move.ApprovalName)
 	addsTrust := move.CACert != nil && *move.CACert != ""
 	for _, former := range targets {
 		otherCA := former.CAFingerprintText != move.CAFingerprintText()
@@ -172,7 +172,7 @@ func (s *Store) AuditMove(
 	events := make([]account.AuditEvent, len(logins))
 	for i, login := range logins {
 		attempt := account.AuditEvent{Kind: account.AuditMove, Result: account.ResultRequested, Username: login.Username}
-		events[i] = s.newAuditEvent(ctx, Reference{kindMove, move.Name}, &move, attempt)
+		events[i] = s.newAuditEvent(ctx, Reference{kindMove, move.ApprovalName}, &move, attempt)
 		events[i].Values[ref.Noun()] = ref.Name
 	}
 

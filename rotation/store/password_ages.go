@@ -25,8 +25,8 @@ import (
 // A password that is in none of these places is new, and its age begins with this write. A password that the running rotation has generated
 // is known to be new, so places 2 and 3 are skipped for it. password_facts.go reports the ages.
 
-// An agedPassword is a password of the entry that a write replaces, with its age at that time.
-type agedPassword struct {
+// A passwordWithAge is a password of the entry that a write replaces, with its age at that time.
+type passwordWithAge struct {
 	*PasswordsEntry
 	age account.AuditAge
 }
@@ -34,12 +34,12 @@ type agedPassword struct {
 // assignPasswordAges sets the age of each password in next, which is about to replace old. It returns the passwords that leave the
 // integration with this write. For a deletion, next is empty.
 func (s *Store) assignPasswordAges(ctx context.Context, name string, old, next *IntegrationEntry) ([]account.FormerPassword, error) {
-	oldPasswords := s.agedPasswords(name, old)
+	oldPasswords := s.passwordsWithAges(name, old)
 	if next.Standby != nil {
 		next.Standby = new(*next.Standby) // copy the standby before changing it, because old may have the same pointer
 	}
 
-	leaving, err := s.leavingPasswords(ctx, oldPasswords, next)
+	leaving, err := s.passwordsRemovedByWrite(ctx, oldPasswords, next)
 	if err != nil {
 		return nil, err
 	}
@@ -73,8 +73,8 @@ func (s *Store) assignPasswordAges(ctx context.Context, name string, old, next *
 	return append(leaving, leavingSecret...), nil
 }
 
-// agedPasswords returns the passwords of a stored entry, with the ages that a write carries over.
-func (s *Store) agedPasswords(name string, entry *IntegrationEntry) []agedPassword {
+// passwordsWithAges returns the passwords of a stored entry, with the ages that a write carries over.
+func (s *Store) passwordsWithAges(name string, entry *IntegrationEntry) []passwordWithAge {
 	// The cached snapshot has the password dates that the directory last showed. Use it only if the cache holds this revision of the entry.
 	var snapshot *account.Snapshot
 	cached, found := s.cache.Integration(name)
@@ -82,20 +82,20 @@ func (s *Store) agedPasswords(name string, entry *IntegrationEntry) []agedPasswo
 		snapshot = new(s.cache.SnapshotOfCached(name, cached))
 	}
 
-	var aged []agedPassword
+	var aged []passwordWithAge
 	for _, p := range entry.passwords() {
 		// Use the directory's date only if the stored password has logged in. Otherwise the date may belong to another password.
 		age := entry.ageOf(p)
-		if p.StoredPasswordWorked {
+		if p.StoredPasswordEverWorked {
 			age = entry.observedAgeOf(p, entry.snapshotOf(p, snapshot))
 		}
-		aged = append(aged, agedPassword{p, age})
+		aged = append(aged, passwordWithAge{p, age})
 	}
 	return aged
 }
 
-// leavingPasswords returns those of the old passwords that next does not hold.
-func (s *Store) leavingPasswords(ctx context.Context, old []agedPassword, next *IntegrationEntry) ([]account.FormerPassword, error) {
+// passwordsRemovedByWrite returns those of the old passwords that next does not hold.
+func (s *Store) passwordsRemovedByWrite(ctx context.Context, old []passwordWithAge, next *IntegrationEntry) ([]account.FormerPassword, error) {
 	var leaving []account.FormerPassword
 	for _, p := range old {
 		if p.Password.IsZero() || slices.ContainsFunc(next.passwords(), p.samePassword) {
@@ -112,7 +112,7 @@ func (s *Store) leavingPasswords(ctx context.Context, old []agedPassword, next *
 }
 
 // findPasswordAge looks for p's password among the old passwords. It returns that password's age, and reports whether it was found.
-func findPasswordAge(old []agedPassword, p *PasswordsEntry) (account.AuditAge, bool) {
+func findPasswordAge(old []passwordWithAge, p *PasswordsEntry) (account.AuditAge, bool) {
 	for _, o := range old {
 		if p.samePassword(o.PasswordsEntry) {
 			return o.age, true
@@ -123,7 +123,7 @@ func findPasswordAge(old []agedPassword, p *PasswordsEntry) (account.AuditAge, b
 
 // ageForTokenOnlyUser returns the audit age to store for a user that has tokens but no stored password. The argument retired says whether
 // the integration has ever held a password.
-func ageForTokenOnlyUser(p *PasswordsEntry, old []agedPassword, retired bool) account.AuditAge {
+func ageForTokenOnlyUser(p *PasswordsEntry, old []passwordWithAge, retired bool) account.AuditAge {
 	for _, o := range old {
 		if o.userIDWithoutPod() == p.userIDWithoutPod() {
 			return o.age // a retired password keeps ageing in Oracle
@@ -156,12 +156,12 @@ func (s *Store) ageOfIncomingPassword(ctx context.Context, name string, old *Int
 		}
 	}
 
-	return s.ageAtLastRemoval(ctx, p, old.Audit)
+	return s.passwordAgeWhenRemoved(ctx, p, old.Audit)
 }
 
-// KnownAge returns the audit age of a password that a write adds to the named integration, or zero if Vault has never held it. It needs
+// RecallPasswordAuditAge returns the audit age of a password that a write adds to the named integration, or zero if Vault has never held it. It needs
 // old, the stored entry, because after a crash the audit events in that entry may be the only record of the password's earlier removal.
-func (s *Store) KnownAge(ctx context.Context, name string, old IntegrationEntry, p PasswordsEntry) (account.AuditAge, error) {
+func (s *Store) RecallPasswordAuditAge(ctx context.Context, name string, old IntegrationEntry, p PasswordsEntry) (account.AuditAge, error) {
 	// The search computes a fingerprint, which would create the fingerprint key. The write may still be refused, and must not create it.
 	if found, err := s.HasFingerprintKey(ctx); !found {
 		return account.AuditAge{}, err
@@ -174,7 +174,7 @@ func ownersOnAnyPod(c *Cache, user account.ID, except string) (names []string) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 
-	for id, name := range c.owners {
+	for id, name := range c.integrationNameByAccount {
 		if strings.HasPrefix(string(id), string(user)) && name != except {
 			names = append(names, name)
 		}

@@ -10,7 +10,7 @@ import (
 // UserFacts returns the audit's facts about the password of each user of an integration: first the current user, then a pair's standby.
 func UserFacts(entry IntegrationEntry, snapshot account.Snapshot) []account.UserAuditFacts {
 	if entry.Client != nil {
-		return []account.UserAuditFacts{secretFacts(entry, snapshot)}
+		return []account.UserAuditFacts{clientSecretAuditFacts(entry, snapshot)}
 	}
 
 	var users []account.UserAuditFacts
@@ -29,7 +29,7 @@ func UserFacts(entry IntegrationEntry, snapshot account.Snapshot) []account.User
 			facts.SetSource = age.Source
 			facts.FirstStoredAt = age.FirstStoredAt
 			facts.WithdrawnSetTime = age.Withdrawn
-			facts.Unverified = !entry.NoPassword && !p.StoredPasswordWorked
+			facts.Unverified = !entry.NoPassword && !p.StoredPasswordEverWorked
 			facts.Retired = entry.NoPassword
 		}
 		users = append(users, facts)

@@ -10,17 +10,17 @@ import (
 
 // PasswordsEntry holds all passwords of a user that may be valid.
 type PasswordsEntry struct {
-	Username             string           `json:"username"`
-	Password             secret.Stored    `json:"password"`
-	StoredPasswordWorked bool             `json:"logged_in,omitempty"`
-	AnyPasswordWorked    bool             `json:"known_user,omitempty"`
-	PasswordGenerated    bool             `json:"own,omitempty"` // true if the engine generated the password, false if an operator supplied it
-	PreviousPassword     secret.Stored    `json:"previous,omitzero"`
-	PreviousSetAt        time.Time        `json:"previous_set,omitzero"`
-	Candidates           []candidateEntry `json:"candidates,omitempty"`
-	LoginRevision        int64            `json:"basis"` // increases when a field that affects the login changes
-	PasswordSetTime      time.Time        `json:"password_set_time"`
-	PasswordSetSource    string           `json:"password_set_source"`
+	Username                 string           `json:"username"`
+	Password                 secret.Stored    `json:"password"`
+	StoredPasswordEverWorked bool             `json:"logged_in,omitempty"`
+	AnyPasswordEverWorked    bool             `json:"known_user,omitempty"`
+	PasswordGenerated        bool             `json:"own,omitempty"` // true if the engine generated the password, false if an operator supplied it
+	PreviousPassword         secret.Stored    `json:"previous,omitzero"`
+	PreviousSetAt            time.Time        `json:"previous_set,omitzero"`
+	Candidates               []candidateEntry `json:"candidates,omitempty"`
+	LoginRevision            int64            `json:"basis"` // increases when a field that affects the login changes
+	PasswordSetTime          time.Time        `json:"password_set_time"`
+	PasswordSetSource        string           `json:"password_set_source"`
 
 	Age account.AuditAge `json:"age,omitzero"` // the password's age for the audit, which only assignPasswordAges sets
 }
@@ -29,7 +29,7 @@ type candidateEntry struct {
 	Password          secret.Stored `json:"password"`
 	SendDeadline      time.Time     `json:"deadline"`
 	GeneratedUnserved bool          `json:"own,omitempty"`
-	Acknowledged      bool          `json:"acknowledged,omitempty"`
+	ConfirmedByOracle bool          `json:"acknowledged,omitempty"`
 }
 
 // redacted replaces a password in the cache, where only its presence matters.
@@ -43,7 +43,7 @@ func (e PasswordsEntry) withoutSecrets() PasswordsEntry {
 	candidates := e.Candidates
 	e.Candidates = make([]candidateEntry, len(candidates))
 	for i, c := range candidates {
-		e.Candidates[i] = candidateEntry{secret.NewStored(redacted), c.SendDeadline, c.GeneratedUnserved, c.Acknowledged}
+		e.Candidates[i] = candidateEntry{secret.NewStored(redacted), c.SendDeadline, c.GeneratedUnserved, c.ConfirmedByOracle}
 		if c.Password.Equal(e.Password) {
 			// Clear this candidate like e.Password below, so that CandidateCount still sees the two as equal.
 			e.Candidates[i].Password = secret.Stored{}
@@ -68,16 +68,16 @@ func (e PasswordsEntry) CandidateCount() int {
 // ToAccount converts the entry to an account.Passwords.
 func (e PasswordsEntry) ToAccount() account.Passwords {
 	passwords := account.Passwords{
-		Username:             e.Username,
-		LoginRevision:        e.LoginRevision,
-		Stored:               e.Password.Value,
-		StoredPasswordWorked: e.StoredPasswordWorked,
-		AnyPasswordWorked:    e.AnyPasswordWorked,
-		Generated:            e.PasswordGenerated,
-		Previous:             e.PreviousPassword.Value,
-		PreviousSetAt:        e.PreviousSetAt,
-		SetAt:                e.PasswordSetTime,
-		SetByUs:              e.PasswordSetSource == setByEngine,
+		Username:                 e.Username,
+		LoginRevision:            e.LoginRevision,
+		Stored:                   e.Password.Value,
+		StoredPasswordEverWorked: e.StoredPasswordEverWorked,
+		AnyPasswordEverWorked:    e.AnyPasswordEverWorked,
+		Generated:                e.PasswordGenerated,
+		Previous:                 e.PreviousPassword.Value,
+		PreviousSetAt:            e.PreviousSetAt,
+		SetAt:                    e.PasswordSetTime,
+		SetByUs:                  e.PasswordSetSource == setByEngine,
 	}
 
 	for _, c := range e.Candidates {
@@ -85,19 +85,19 @@ func (e PasswordsEntry) ToAccount() account.Passwords {
 			Password:          c.Password.Value,
 			SendDeadline:      c.SendDeadline,
 			GeneratedUnserved: c.GeneratedUnserved,
-			Acknowledged:      c.Acknowledged,
+			ConfirmedByOracle: c.ConfirmedByOracle,
 		})
 	}
 	return passwords
 }
 
 // withAccountPasswords returns a copy of the entry that has the given passwords. An unchanged password keeps its set time and
-// StoredPasswordWorked flag.
+// StoredPasswordEverWorked flag.
 func (e PasswordsEntry) withAccountPasswords(passwords account.Passwords) PasswordsEntry {
 	if !passwords.Stored.Equal(e.Password.Value) {
 		e.PasswordSetTime = passwords.SetAt
 		e.PasswordSetSource = SetAssumed
-		e.StoredPasswordWorked = false
+		e.StoredPasswordEverWorked = false
 		e.PasswordGenerated = passwords.Generated
 		if passwords.SetByUs {
 			e.PasswordSetSource = setByEngine
@@ -107,13 +107,13 @@ func (e PasswordsEntry) withAccountPasswords(passwords account.Passwords) Passwo
 	e.Username = passwords.Username
 	e.LoginRevision = passwords.LoginRevision
 	e.Password = secret.Stored{Value: passwords.Stored}
-	e.StoredPasswordWorked = e.StoredPasswordWorked || passwords.StoredPasswordWorked
-	e.AnyPasswordWorked = e.AnyPasswordWorked || passwords.AnyPasswordWorked
+	e.StoredPasswordEverWorked = e.StoredPasswordEverWorked || passwords.StoredPasswordEverWorked
+	e.AnyPasswordEverWorked = e.AnyPasswordEverWorked || passwords.AnyPasswordEverWorked
 	e.PreviousPassword = secret.Stored{Value: passwords.Previous}
 	e.PreviousSetAt = passwords.PreviousSetAt
 	e.Candidates = nil
 	for _, c := range passwords.Candidates {
-		e.Candidates = append(e.Candidates, candidateEntry{secret.Stored{Value: c.Password}, c.SendDeadline, c.GeneratedUnserved, c.Acknowledged})
+		e.Candidates = append(e.Candidates, candidateEntry{secret.Stored{Value: c.Password}, c.SendDeadline, c.GeneratedUnserved, c.ConfirmedByOracle})
 	}
 
 	return e
@@ -123,8 +123,8 @@ func (e PasswordsEntry) withAccountPasswords(passwords account.Passwords) Passwo
 // either.
 func (e PasswordsEntry) unchangedByAcceptedLogin(now time.Time) bool {
 	verified := e.ToAccount().AfterAcceptedLogin(now)
-	return e.StoredPasswordWorked && e.AnyPasswordWorked && len(verified.Candidates) == len(e.Candidates) &&
-		!slices.ContainsFunc(e.Candidates, func(c candidateEntry) bool { return c.Acknowledged })
+	return e.StoredPasswordEverWorked && e.AnyPasswordEverWorked && len(verified.Candidates) == len(e.Candidates) &&
+		!slices.ContainsFunc(e.Candidates, func(c candidateEntry) bool { return c.ConfirmedByOracle })
 }
 
 // afterAcceptedLogin returns the entry after a successful login with the stored password.
@@ -135,17 +135,17 @@ func (e PasswordsEntry) afterAcceptedLogin(now time.Time) PasswordsEntry {
 // rotationEntry is the stored rotation state of an integration or directory.
 type rotationEntry struct {
 	account.RotationState
-	Progress *progressEntry `json:"turn,omitempty"` // nil if no rotation is running
+	Progress *storedRotationProgress `json:"turn,omitempty"` // nil if no rotation is running
 }
 
-type progressEntry struct {
+type storedRotationProgress struct {
 	account.RotationProgress
 	Password secret.Stored `json:"password,omitzero"`
 }
 
 func (e rotationEntry) withoutSecrets() rotationEntry {
 	if e.Progress != nil {
-		e.Progress = &progressEntry{RotationProgress: e.Progress.RotationProgress}
+		e.Progress = &storedRotationProgress{RotationProgress: e.Progress.RotationProgress}
 	}
 	return e
 }
@@ -159,13 +159,13 @@ func (e rotationEntry) progress() account.RotationProgress {
 	return progress
 }
 
-func progressOf(progress account.RotationProgress) *progressEntry {
+func progressOf(progress account.RotationProgress) *storedRotationProgress {
 	if progress.PhaseOrIdle() == account.PhaseIdle {
 		return nil
 	}
 	password := secret.Stored{Value: progress.Password}
 	progress.Password = secret.Value{}
-	return &progressEntry{progress, password}
+	return &storedRotationProgress{progress, password}
 }
 
 // AfterPodMove returns the rotation state for use after the pod's URL or CA has changed. It clears the retry delays. It also increments
@@ -205,25 +205,25 @@ func (e rotationEntry) Phase() account.RotationPhase { return e.progress().Phase
 func (e rotationEntry) state(passwords PasswordsEntry) account.RotationStatus {
 	t := e.progress()
 	return account.RotationStatus{
-		Phase:                t.PhaseOrIdle(),
-		NewPasswordServed:    t.NewPasswordServed,
-		SendDeadline:         t.SendDeadline,
-		SetRequestCount:      t.SetRequestCount,
-		Begun:                t.Began,
-		NewPasswordRefusals:  t.NewPasswordRefusals,
-		NewPasswordRefusedAt: t.NewPasswordRefusedAt,
-		Retry:                e.Retry,
-		CandidateWait:        e.CandidateWait,
-		SettleBackoff:        t.SettleBackoff,
-		LastRotatedAt:        e.LastRotation,
-		Error:                e.LastError,
-		Detail:               e.LastErrorDetail,
-		AnyPasswordWorked:    passwords.AnyPasswordWorked,
-		StoredPasswordWorked: passwords.StoredPasswordWorked,
-		PasswordGenerated:    passwords.PasswordGenerated,
-		HasPreviousPassword:  !passwords.PreviousPassword.IsZero(),
-		Candidates:           passwords.CandidateCount(),
-		CandidatesFullUntil:  account.CandidatesFullUntil(passwords.ToAccount().Candidates),
+		Phase:                    t.PhaseOrIdle(),
+		NewPasswordServed:        t.NewPasswordServed,
+		SendDeadline:             t.SendDeadline,
+		SetRequestCount:          t.SetRequestCount,
+		BeganAt:                  t.Began,
+		NewPasswordRefusals:      t.NewPasswordRefusals,
+		NewPasswordRefusedAt:     t.NewPasswordRefusedAt,
+		Retry:                    e.Retry,
+		CandidateWait:            e.CandidateWait,
+		SettleBackoff:            t.SettleBackoff,
+		LastRotatedAt:            e.LastRotation,
+		Error:                    e.LastError,
+		Detail:                   e.LastErrorDetail,
+		AnyPasswordEverWorked:    passwords.AnyPasswordEverWorked,
+		StoredPasswordEverWorked: passwords.StoredPasswordEverWorked,
+		PasswordGenerated:        passwords.PasswordGenerated,
+		HasPreviousPassword:      !passwords.PreviousPassword.IsZero(),
+		Candidates:               passwords.CandidateCount(),
+		CandidatesFullUntil:      account.CandidatesFullUntil(passwords.ToAccount().Candidates),
 	}
 }
 
@@ -278,8 +278,8 @@ func (e IntegrationEntry) OtherAccount(username string) (PasswordsEntry, bool) {
 // account and the CA certificate are unchanged. Both are true if the write only spells the same account differently.
 func WithFallbackPasswords(old, next PasswordsEntry, renamed, sameAccount bool, now time.Time) PasswordsEntry {
 	if renamed || !sameAccount { // no login has been tried with this user name, URL and CA certificate yet
-		next.StoredPasswordWorked = false
-		next.AnyPasswordWorked = false
+		next.StoredPasswordEverWorked = false
+		next.AnyPasswordEverWorked = false
 	}
 
 	// The passwords of one account must never be tried on another.
@@ -295,7 +295,7 @@ func WithFallbackPasswords(old, next PasswordsEntry, renamed, sameAccount bool, 
 	}
 
 	// An operator supplied the new password, and no login has verified it. If it was among the candidates, remove it from them.
-	next.StoredPasswordWorked = false
+	next.StoredPasswordEverWorked = false
 	next.PasswordGenerated = false
 	next.Candidates = slices.DeleteFunc(slices.Clone(next.Candidates), func(c candidateEntry) bool {
 		return c.Password.Equal(next.Password)
@@ -303,7 +303,7 @@ func WithFallbackPasswords(old, next PasswordsEntry, renamed, sameAccount bool, 
 
 	// The new password may be wrong, so keep the old one if Oracle may still have it.
 	switch {
-	case old.StoredPasswordWorked:
+	case old.StoredPasswordEverWorked:
 		next.PreviousPassword = old.Password
 		next.PreviousSetAt = old.PasswordSetTime
 	case old.PasswordGenerated: // the engine set the old password in Oracle, and nobody else has a copy of it
@@ -311,7 +311,7 @@ func WithFallbackPasswords(old, next PasswordsEntry, renamed, sameAccount bool, 
 			Password:          old.Password,
 			SendDeadline:      now,
 			GeneratedUnserved: true,
-			Acknowledged:      true,
+			ConfirmedByOracle: true,
 		})
 	}
 	return next

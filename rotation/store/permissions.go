@@ -18,7 +18,7 @@ func CheckIntegration(c *Cache, name string, old, next IntegrationEntry) error {
 	if next.Client != nil && next.Client.DomainURL == next.ServerURL {
 		return usererror.BadRequest("token_url must be the identity domain's address, and not the pod's: copy the domain URL from Oracle's console")
 	}
-	if err := cmp.Or(CheckEntry(c, next), CheckClientNotShared(c, old, next)); err != nil {
+	if err := cmp.Or(CheckHostAndReferences(c, next), CheckClientNotShared(c, old, next)); err != nil {
 		return err
 	}
 
@@ -70,10 +70,10 @@ func checkSignerUse(c *Cache, name string, old, next IntegrationEntry, username 
 		return err
 	}
 
-	// The tokens are valid on the signer's own pod (signer.FirstPodURL), whatever this integration's URL is. So also reject a user that
+	// The tokens are valid on the signer's own pod (signer.FirstAcceptingPodURL), whatever this integration's URL is. So also reject a user that
 	// another integration has on that pod, even if that integration uses only a password.
-	return cmp.Or(checkUserNotTaken(name, c.signedUsers[signedUserOf(next.Signer, username)]...),
-		checkUserNotTaken(name, c.owners[account.IDOf(username, signer.FirstPodURL)]))
+	return cmp.Or(checkUserNotTaken(name, c.signedUsers[signerUserKeyOf(next.Signer, username)]...),
+		checkUserNotTaken(name, c.integrationNameByAccount[account.IDOf(username, signer.FirstAcceptingPodURL)]))
 }
 
 // AddsSignedUser reports whether a write makes a signer get tokens for the user in a combination of signer, user and server URL that old
@@ -101,31 +101,31 @@ func checkUserNotTaken(name string, holders ...string) error {
 	return nil
 }
 
-// signedUser identifies a user for whom a signer gets tokens. It has no URL, because a token does not depend on server_url.
-type signedUser struct {
+// signerUserKey identifies a user for whom a signer gets tokens. It has no URL, because a token does not depend on server_url.
+type signerUserKey struct {
 	signer string
 	user   account.ID
 }
 
-func signedUserOf(signer, username string) signedUser {
-	return signedUser{signer, account.IDOf(username, "")}
+func signerUserKeyOf(signer, username string) signerUserKey {
+	return signerUserKey{signer, account.IDOf(username, "")}
 }
 
-func (e IntegrationEntry) signedUsers() []signedUser {
+func (e IntegrationEntry) signerUserKeys() []signerUserKey {
 	if e.Signer == "" {
 		return nil
 	}
-	var users []signedUser
+	var users []signerUserKey
 	for _, login := range e.Logins() {
-		users = append(users, signedUserOf(e.Signer, login.Username))
+		users = append(users, signerUserKeyOf(e.Signer, login.Username))
 	}
 	return users
 }
 
-// indexSignedUsers updates index, which maps each signer and user to the integrations that get tokens for that user. It removes the named
+// indexSignerUsers updates index, which maps each signer and user to the integrations that get tokens for that user. It removes the named
 // integration under the keys in before, and adds it under those in after. Unless before and after are equal, it returns the other
 // integrations under the keys in before, which shared a user with the named one.
-func indexSignedUsers(index map[signedUser][]string, name string, before, after []signedUser) (others []string) {
+func indexSignerUsers(index map[signerUserKey][]string, name string, before, after []signerUserKey) (others []string) {
 	if slices.Equal(before, after) {
 		return nil
 	}

@@ -12,10 +12,10 @@ import (
 
 func TestEachStoredTypeHasValidSample(t *testing.T) {
 	t.Parallel()
-	entries := map[string]versioned{}
-	for _, entry := range []versioned{
+	entries := map[string]storedStruct{}
+	for _, entry := range []storedStruct{
 		&Config{}, &policyEntry{}, &IntegrationEntry{}, &recordEntry{}, &historyEntry{}, &directoryHealthEntry{}, &ledgerEntry{},
-		&auditEntry{}, &auditSinceEntry{}, &DirectoryEntry{}, &MoveApproval{}, &endedMoveApprovalsEntry{}, &formerPasswordAgeEntry{}, &SignerEntry{},
+		&auditEventEntry{}, &auditSinceEntry{}, &DirectoryEntry{}, &MoveApproval{}, &endedMoveApprovalsEntry{}, &formerPasswordAgeEntry{}, &SignerEntry{},
 	} {
 		entries[reflect.TypeOf(entry).Elem().Name()] = entry
 	}

@@ -12,19 +12,19 @@ type SignerOrDirectory interface {
 	Entry
 	Allowlists() account.Allowlists
 	// permission returns what the signer or directory may do for a user of the named integration on a pod.
-	permission(integration, username, serverURL string) permissionToServe
+	permission(integration, username, serverURL string) permissionLevel
 }
 
-// A permissionToServe is the degree to which a signer or directory may serve an account. A higher value allows more.
-type permissionToServe int
+// A permissionLevel is the degree to which a signer or directory may serve an account. A higher value allows more.
+type permissionLevel int
 
 const (
-	notListed      permissionToServe = iota
-	listed                           // the allowlists match, but the pod is neither bound to the entry nor listed exactly
-	fullyPermitted                   // the entry may also get tokens for that pod, or set passwords there
+	notListed      permissionLevel = iota
+	listed                         // the allowlists match, but the pod is neither bound to the entry nor listed exactly
+	fullyPermitted                 // the entry may also get tokens for that pod, or set passwords there
 )
 
-func permissionLevelOf(listErr, addressErr error) permissionToServe {
+func allowlistPermissionLevel(listErr, addressErr error) permissionLevel {
 	switch {
 	case listErr != nil:
 		return notListed
@@ -37,16 +37,16 @@ func permissionLevelOf(listErr, addressErr error) permissionToServe {
 // Allowlists returns the signer's allowed_* fields.
 func (e SignerEntry) Allowlists() account.Allowlists { return e.Signer.Allowlists() }
 
-func (e SignerEntry) permission(integration, username, serverURL string) permissionToServe {
-	return permissionLevelOf(e.Signer.CheckIntegrationAllowed(integration, username, serverURL), e.Signer.CheckAddressAllowed(serverURL))
+func (e SignerEntry) permission(integration, username, serverURL string) permissionLevel {
+	return allowlistPermissionLevel(e.Signer.CheckIntegrationAllowed(integration, username, serverURL), e.Signer.CheckAddressAllowed(serverURL))
 }
 
 // Allowlists returns the directory's allowed_* fields.
 func (e DirectoryEntry) Allowlists() account.Allowlists { return e.ToAccount("").Allowlists() }
 
-func (e DirectoryEntry) permission(integration, username, serverURL string) permissionToServe {
+func (e DirectoryEntry) permission(integration, username, serverURL string) permissionLevel {
 	directory := e.ToAccount("")
-	return permissionLevelOf(directory.CheckIntegrationAllowed(integration, username, serverURL), directory.CheckAddressAllowed(serverURL))
+	return allowlistPermissionLevel(directory.CheckIntegrationAllowed(integration, username, serverURL), directory.CheckAddressAllowed(serverURL))
 }
 
 // CheckCrossPodOverwrite returns an error if a write would overwrite a signer or directory that is in use with one meant for another pod,

@@ -31,7 +31,7 @@ func (c *Cache) setWriteResult(key string, failed bool) {
 
 	if c.writeFailing != failed {
 		c.writeFailing = failed
-		c.markChangedLocked(sortedKeys(c.integrations))
+		c.markChangedForReportLocked(sortedKeys(c.integrations))
 	}
 
 	name, isRecord := strings.CutPrefix(key, recordPrefix)
@@ -43,7 +43,7 @@ func (c *Cache) setWriteResult(key string, failed bool) {
 	if failed {
 		c.recordWriteFailed[name] = true
 	}
-	c.markChangedLocked([]string{name})
+	c.markChangedForReportLocked([]string{name})
 }
 
 func (c *Cache) lastWriteFailed() bool {

@@ -37,11 +37,11 @@ type Store struct {
 	onChange             func(Reference)
 	writeFailed          chan struct{} // signals that a write to storage failed
 
-	started               time.Time
-	auditSequence         atomic.Uint32 // orders audit events with equal times
-	allAuditEventsCopied  atomic.Bool   // true if all audit events stored inside entries are known to be in the audit record too
-	unsavedAuditEvents    auditEventQueue
-	idsAnsweredSinceStart sync.Map // the accounts and signers for which Oracle has answered since the process started
+	started              time.Time
+	auditSequence        atomic.Uint32 // orders audit events with equal times
+	allAuditEventsCopied atomic.Bool   // true if all audit events stored inside entries are known to be in the audit record too
+	unsavedAuditEvents   auditEventQueue
+	idsOracleHasAnswered sync.Map // the accounts and signers for which Oracle has answered since the process started
 }
 
 // New returns a Store that calls onChange for each entry whose schedule may have changed. It does not read storage yet.
@@ -64,10 +64,10 @@ func New(vault Vault, storage logical.Storage, onChange func(Reference)) *Store 
 func (s *Store) Cache() *Cache { return s.cache }
 
 // StartCachingPasswords lets IntegrationToServe keep passwords in memory. Only the active Vault node may call it.
-func (s *Store) StartCachingPasswords() { s.creds.start() }
+func (s *Store) StartCachingPasswords() { s.creds.enable() }
 
 // StopCachingPasswords removes all passwords from memory.
-func (s *Store) StopCachingPasswords() { s.creds.stop() }
+func (s *Store) StopCachingPasswords() { s.creds.disable() }
 
 // IntegrationToServe returns an integration with the passwords that applications read. The caller must not modify the entry.
 func (s *Store) IntegrationToServe(ctx context.Context, name string) (IntegrationEntry, error) {
@@ -92,7 +92,7 @@ func (s *Store) Signer(ctx context.Context, name string) (entry SignerEntry, err
 	return entry, err
 }
 
-func (s *Store) read(ctx context.Context, ref Reference, target versioned, notFound func(string) error) error {
+func (s *Store) read(ctx context.Context, ref Reference, target storedStruct, notFound func(string) error) error {
 	found, err := s.disk.get(ctx, ref.key(), target)
 	if err == nil && !found {
 		return notFound(ref.Name)

@@ -88,7 +88,7 @@ func runLocked[R any](ctx context.Context, tx *EntryWriter, refs []Reference, ch
 
 	result, err = change(tx)
 	for _, ref := range slices.Compact(tx.stale) {
-		tx.refresh(ctx, ref)
+		tx.reloadCachedEntry(ctx, ref)
 	}
 
 	if err := tx.store.storeAuditEvents(ctx, tx.pendingAuditEvents...); err != nil {
@@ -107,7 +107,7 @@ func (tx *EntryWriter) reportChanges() {
 
 // putOrDeleteKey stores value under key, or deletes the key if value is nil. On failure, it marks ref for reloading. All writes of an
 // EntryWriter use it.
-func (tx *EntryWriter) putOrDeleteKey(ctx context.Context, ref Reference, key string, value versioned) error {
+func (tx *EntryWriter) putOrDeleteKey(ctx context.Context, ref Reference, key string, value storedStruct) error {
 	err := tx.store.disk.putOrDelete(ctx, key, value)
 	tx.store.recordStorageHealth(ctx, key, err)
 	if err != nil {
@@ -117,7 +117,7 @@ func (tx *EntryWriter) putOrDeleteKey(ctx context.Context, ref Reference, key st
 }
 
 // put stores an entry with the audit events for its changes, and then applies edit to the cache.
-func (tx *EntryWriter) put(ctx context.Context, ref Reference, value versioned, edit cacheEdit) error {
+func (tx *EntryWriter) put(ctx context.Context, ref Reference, value storedStruct, edit cacheEdit) error {
 	old := ref.Kind.newEntry()
 	found, err := tx.store.disk.get(ctx, ref.key(), old)
 	if StorageFailed(err) {
@@ -142,12 +142,12 @@ func (tx *EntryWriter) put(ctx context.Context, ref Reference, value versioned, 
 		return err
 	}
 
-	tx.publish(edit)
+	tx.applyToCache(edit)
 	return nil
 }
 
 // addedReferences returns the entries that next refers to and old does not.
-func addedReferences(old, next versioned) []Reference {
+func addedReferences(old, next storedStruct) []Reference {
 	before, wasEntry := old.(Entry)
 	after, isEntry := next.(Entry)
 	if !wasEntry || !isEntry {
@@ -156,17 +156,17 @@ func addedReferences(old, next versioned) []Reference {
 	return slices.DeleteFunc(after.References(), func(ref Reference) bool { return slices.Contains(before.References(), ref) })
 }
 
-func (tx *EntryWriter) publish(edit cacheEdit) {
+func (tx *EntryWriter) applyToCache(edit cacheEdit) {
 	tx.changed = append(tx.changed, tx.store.cache.apply(edit)...)
 }
 
-// refresh copies an entry from storage to the cache. If the read fails, it invalidates the whole cache, which is then loaded again.
-func (tx *EntryWriter) refresh(ctx context.Context, ref Reference) {
+// reloadCachedEntry copies an entry from storage to the cache. If the read fails, it invalidates the whole cache, which is then loaded again.
+func (tx *EntryWriter) reloadCachedEntry(ctx context.Context, ref Reference) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), refreshTimeout)
 	defer cancel()
 
 	if ref.Kind == KindIntegration {
-		tx.store.creds.forgetOne(ref.Name)
+		tx.store.creds.clearOne(ref.Name)
 	}
 
 	edit, err := tx.store.cache.readKey(ctx, ref.key())
@@ -174,17 +174,17 @@ func (tx *EntryWriter) refresh(ctx context.Context, ref Reference) {
 		tx.store.cache.invalidate()
 		return
 	}
-	tx.publish(edit)
+	tx.applyToCache(edit)
 }
 
 // reload refreshes an entry that another process may have written.
 func (s *Store) reload(ctx context.Context, ref Reference) {
 	if ref.Kind == KindIntegration {
-		s.creds.forgetOne(ref.Name)
+		s.creds.clearOne(ref.Name)
 	}
 	// The error is safe to ignore. Update fails only while another writer holds the lock, and that writer updates the cache.
 	_ = s.Update(ctx, ref, func(tx *EntryWriter) error {
-		tx.refresh(ctx, ref)
+		tx.reloadCachedEntry(ctx, ref)
 		return nil
 	})
 }
@@ -235,7 +235,7 @@ func (tx *EntryWriter) Delete(ctx context.Context, ref Reference) error {
 		}
 		tx.pendingAuditEvents = deletedEvents // the first key is the entry itself, so it is deleted even if deleting a later key fails
 	}
-	tx.publish(edit)
+	tx.applyToCache(edit)
 
 	if ref.Kind == KindIntegration {
 		tx.store.cache.credentialReads.forget(name)
@@ -254,7 +254,7 @@ func (tx *EntryWriter) PutIntegration(ctx context.Context, entry IntegrationEntr
 		k.Entry = entry
 		k.Record = after.Record
 		if after.Standby != nil {
-			k.checkResults = k.withStandby(after.Standby.Record)
+			k.cachedRecordEntry = k.withStandby(after.Standby.Record)
 		}
 	}))
 	if err == nil {
@@ -268,20 +268,20 @@ func (tx *EntryWriter) PutIntegration(ctx context.Context, entry IntegrationEntr
 func (tx *EntryWriter) PutRecords(ctx context.Context, before, after account.Snapshot, change account.RecordUpdate) error {
 	results, err := tx.writeRecords(ctx, before, after, change)
 	if err == nil {
-		tx.publish(editIntegration(after.Integration.Name, func(k *CachedIntegration) { k.checkResults = results }))
+		tx.applyToCache(editIntegration(after.Integration.Name, func(k *CachedIntegration) { k.cachedRecordEntry = results }))
 	}
 	return err
 }
 
 // writeRecords stores the check records and history events of after, and returns them without updating the cache. If the check record has
 // too many events, the older events are first written to the history entry. A crash can therefore duplicate an event, but cannot lose it.
-func (tx *EntryWriter) writeRecords(ctx context.Context, before, after account.Snapshot, change account.RecordUpdate) (checkResults, error) {
+func (tx *EntryWriter) writeRecords(ctx context.Context, before, after account.Snapshot, change account.RecordUpdate) (cachedRecordEntry, error) {
 	s := tx.store
 	name := after.Integration.Name
 	id := after.Integration.ID
 	cached, _ := s.cache.Integration(name)
 	if cached.RecentEvents.IntegrationID != id { // left behind by a deleted integration
-		cached.checkResults = checkResults{}
+		cached.cachedRecordEntry = cachedRecordEntry{}
 	}
 
 	// The new history events are the event for this update, followed by one event for each change of a user's roles.
@@ -296,20 +296,20 @@ func (tx *EntryWriter) writeRecords(ctx context.Context, before, after account.S
 		history, err := s.OlderHistory(ctx, name)
 		if err != nil {
 			tx.stale = append(tx.stale, IntegrationRef(name))
-			return checkResults{}, err
+			return cachedRecordEntry{}, err
 		}
 		if err := tx.putOrDeleteKey(ctx, IntegrationRef(name), historyPrefix+name, &historyEntry{History: history.With(id, older...)}); err != nil {
-			return checkResults{}, err
+			return cachedRecordEntry{}, err
 		}
 	}
 
 	entry := recordEntry{
-		Record:          after.Record,
-		PasswordReaders: s.cache.PasswordReaders(name),
-		TokenRead:       after.Usage.TokenReadAt,
-		RecentEvents:    recent.Events,
-		ReadsSince:      cmp.Or(cached.ReadsSince, change.At),
-		Roles:           roles,
+		Record:             after.Record,
+		PasswordReaders:    s.cache.PasswordReaders(name),
+		TokenReadAt:        after.Usage.TokenReadAt,
+		RecentEvents:       recent.Events,
+		ReadsRecordedSince: cmp.Or(cached.ReadsRecordedSince, change.At),
+		Roles:              roles,
 	}
 	if after.Standby != nil {
 		entry.Standby = new(after.Standby.Record)
@@ -318,7 +318,7 @@ func (tx *EntryWriter) writeRecords(ctx context.Context, before, after account.S
 		entry.Token = new(after.Token.Record)
 	}
 	if err := tx.putOrDeleteKey(ctx, IntegrationRef(name), recordPrefix+name, &entry); err != nil {
-		return checkResults{}, err
+		return cachedRecordEntry{}, err
 	}
 
 	s.announceStateChange(ctx, name, before.EffectiveRecord().ReportedState, after.Record.ReportedState)
@@ -340,7 +340,7 @@ func (tx *EntryWriter) PutHealth(ctx context.Context, name string, look oracle.L
 	health, _ := cached.Health.AfterLookup(cached.Entry.ToAccount(name), look, now)
 	err := tx.putOrDeleteKey(ctx, DirectoryRef(name), directoryHealthPrefix+name, &directoryHealthEntry{DirectoryID: cached.Entry.ID, Health: health})
 	if err == nil {
-		tx.publish(setHealth(name, health))
+		tx.applyToCache(setHealth(name, health))
 	}
 	return err
 }

@@ -70,7 +70,7 @@ func (c *Cache) HasUnsavedRead(name string) bool {
 	if len(cached.passwordReaders) > 0 {
 		stored = cached.passwordReaders[0].LastReadAt
 	}
-	return cached.Entry.Signer != "" && c.credentialReads.lastReads(name, cached.checkResults).PasswordReadAt.Sub(stored) > account.Day
+	return cached.Entry.Signer != "" && c.credentialReads.lastReads(name, cached.cachedRecordEntry).PasswordReadAt.Sub(stored) > account.Day
 }
 
 // mergedReaders merges the stored readers with those in memory.
@@ -104,25 +104,25 @@ const (
 // readTracker counts reads of credentials since the process started. It is kept in memory, because a storage write would cost more than
 // the read. The zero value is ready to use.
 type readTracker struct {
-	mu     sync.Mutex
-	since  time.Time
-	byName map[string]*integrationReads
+	mu            sync.Mutex
+	trackingSince time.Time
+	byName        map[string]*integrationReads
 }
 
 type integrationReads struct {
-	lastNonTokenRead        time.Time            // the last read of a password or a client secret
-	lastPasswordReadAt      time.Time            // the last read of a password
-	lastTokenRequestAt      time.Time            // the last request for a token
-	lastPasswordStateReadAt time.Time            // the last read that asked for the password state
-	servedTTLByVersion      [2]readerCacheExpiry // for the last two credential versions, indexed by version%2
-	hours                   []hourOfReads        // unsorted; only hours with reads, at most usageHours
-	readers                 []PasswordReader     // the most recent readers, unsorted
+	lastNonTokenRead        time.Time          // the last read of a password or a client secret
+	lastPasswordReadAt      time.Time          // the last read of a password
+	lastTokenRequestAt      time.Time          // the last request for a token
+	lastPasswordStateReadAt time.Time          // the last read that asked for the password state
+	servedTTLByVersion      [2]servedTTLExpiry // for the last two credential versions, indexed by version%2
+	hours                   []hourOfReads      // unsorted; only hours with reads, at most usageHours
+	readers                 []PasswordReader   // the most recent readers, unsorted
 }
 
-// A readerCacheExpiry holds the latest time until which any reader was told to keep one version of a credential.
-type readerCacheExpiry struct {
-	version         int
-	latestTTLExpiry time.Time
+// A servedTTLExpiry holds the latest time until which any reader was told to keep one version of a credential.
+type servedTTLExpiry struct {
+	credentialVersion int
+	latestTTLExpiry   time.Time
 }
 
 type hourOfReads struct {
@@ -131,8 +131,8 @@ type hourOfReads struct {
 	readers map[string]bool
 }
 
-// A UsageReport summarizes the reads of an integration's password or client secret.
-type UsageReport struct {
+// A SecretReadStats summarizes the reads of an integration's password or client secret.
+type SecretReadStats struct {
 	LastRead   time.Time
 	Reads24h   int64
 	Readers24h int
@@ -148,12 +148,12 @@ func (u *readTracker) recordPasswordRead(name, entity, displayName string, now t
 	first = now.Sub(r.lastPasswordReadAt) > account.Day
 	r.lastPasswordReadAt = now
 	r.readers = withReader(r.readers, PasswordReader{displayName, entity, now.UTC().Truncate(time.Second)})
-	r.count(entity, now)
+	r.countNonTokenRead(entity, now)
 	return first
 }
 
-// count adds a read of a password or a client secret.
-func (r *integrationReads) count(entity string, now time.Time) {
+// countNonTokenRead adds a read of a password or a client secret.
+func (r *integrationReads) countNonTokenRead(entity string, now time.Time) {
 	r.lastNonTokenRead = now
 	slot := r.counter(now.Unix() / 3600)
 	slot.count++
@@ -163,7 +163,7 @@ func (r *integrationReads) count(entity string, now time.Time) {
 }
 
 func (u *readTracker) getOrCreateReads(name string, now time.Time) *integrationReads {
-	u.start(now)
+	u.initOnce(now)
 	if u.byName[name] == nil {
 		u.byName[name] = &integrationReads{}
 	}
@@ -181,8 +181,8 @@ func (u *readTracker) recordTokenRead(name string, now time.Time) (first bool) {
 }
 
 // lastReads returns the times of the last reads, from storage or memory, whichever is later.
-func (u *readTracker) lastReads(name string, stored checkResults) account.Usage {
-	last := account.Usage{TokenReadAt: stored.tokenRead}
+func (u *readTracker) lastReads(name string, stored cachedRecordEntry) account.Usage {
+	last := account.Usage{TokenReadAt: stored.tokenReadAt}
 	for _, reader := range stored.passwordReaders {
 		last.PasswordReadAt = clock.Later(last.PasswordReadAt, reader.LastReadAt)
 	}
@@ -197,7 +197,7 @@ func (u *readTracker) lastReads(name string, stored checkResults) account.Usage 
 	return account.Usage{
 		PasswordReadAt: last.PasswordReadAt.UTC().Truncate(time.Second),
 		TokenReadAt:    last.TokenReadAt.UTC().Truncate(time.Second),
-		RecordedSince:  stored.ReadsSince,
+		RecordedSince:  stored.ReadsRecordedSince,
 	}
 }
 
@@ -217,13 +217,13 @@ func (s *Store) RecordClientSecretRead(name, entity string) {
 	defer u.mu.Unlock()
 
 	now := clock.Now()
-	u.getOrCreateReads(name, now).count(entity, now)
+	u.getOrCreateReads(name, now).countNonTokenRead(entity, now)
 }
 
 // RecordTokenRead records that an application asked for a token, whether or not it got one.
 func (s *Store) RecordTokenRead(name string) {
 	if s.cache.credentialReads.recordTokenRead(name, clock.Now()) {
-		s.cache.MarkChanged([]string{name}) // the password may have become unused
+		s.cache.MarkChangedForReport([]string{name}) // the password may have become unused
 		s.onChange(IntegrationRef(name))
 	}
 }
@@ -267,19 +267,19 @@ func (r *integrationReads) counter(hour int64) *hourOfReads {
 	return &r.hours[free]
 }
 
-func (u *readTracker) start(now time.Time) {
+func (u *readTracker) initOnce(now time.Time) {
 	if u.byName == nil {
 		u.byName = map[string]*integrationReads{}
-		u.since = now
+		u.trackingSince = now
 	}
 }
 
-func (u *readTracker) report(name string, now time.Time) UsageReport {
+func (u *readTracker) report(name string, now time.Time) SecretReadStats {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 
-	u.start(now)
-	report := UsageReport{Since: u.since}
+	u.initOnce(now)
+	report := SecretReadStats{Since: u.trackingSince}
 	r, found := u.byName[name]
 	if !found {
 		return report
@@ -306,8 +306,8 @@ func (u *readTracker) forget(name string) {
 	delete(u.byName, name)
 }
 
-// Usage returns the reads of an integration's password or client secret in the last 24 hours.
-func (c *Cache) Usage(name string, now time.Time) UsageReport {
+// SecretReadStats returns the reads of an integration's password or client secret in the last 24 hours.
+func (c *Cache) SecretReadStats(name string, now time.Time) SecretReadStats {
 	return c.credentialReads.report(name, now)
 }
 
@@ -323,8 +323,8 @@ func (s *Store) RecordTTL(name string, version int, until time.Time) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if r, found := u.byName[name]; found {
-		if last := &r.servedTTLByVersion[version%2]; last.version != version || until.After(last.latestTTLExpiry) {
-			*last = readerCacheExpiry{version, until}
+		if last := &r.servedTTLByVersion[version%2]; last.credentialVersion != version || until.After(last.latestTTLExpiry) {
+			*last = servedTTLExpiry{version, until}
 		}
 	}
 }
@@ -344,7 +344,7 @@ func (s *Store) ReadersMayCacheUntil(name string, version int) (until time.Time)
 	u.mu.Lock()
 	defer u.mu.Unlock()
 
-	if r, found := u.byName[name]; found && r.servedTTLByVersion[version%2].version == version {
+	if r, found := u.byName[name]; found && r.servedTTLByVersion[version%2].credentialVersion == version {
 		until = clock.Later(until, r.servedTTLByVersion[version%2].latestTTLExpiry)
 	}
 	return until

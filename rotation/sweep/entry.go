@@ -10,7 +10,7 @@ import (
 type jobState struct {
 	name        string
 	times       JobSchedule
-	inHostQueue bool // the job is due, and waits in Sweeper.queues for its start
+	inHostQueue bool // the job is due, and waits in Sweeper.waitingJobsByHost for its start
 	running     bool
 	// notBefore delays the retry of a job whose result could not be stored. The job still counts as due.
 	notBefore time.Time
@@ -22,7 +22,7 @@ type jobState struct {
 	earliestTimesItem heapItem
 }
 
-func newEntry(name string) *jobState {
+func newJobState(name string) *jobState {
 	e := &jobState{name: name}
 	e.nextRunsItem.entry = e
 	e.earliestTimesItem.entry = e

@@ -8,7 +8,7 @@ import (
 // A heapItem is an entry's place in one timeHeap.
 type heapItem struct {
 	entry *jobState
-	at    time.Time // zero while the item is not in the heap
+	dueAt time.Time // zero while the item is not in the heap
 	index int
 }
 
@@ -17,10 +17,10 @@ type timeHeap []*heapItem
 
 // set moves item to the given time. A zero time removes the item.
 func (h *timeHeap) set(item *heapItem, at time.Time) {
-	if !item.at.IsZero() {
+	if !item.dueAt.IsZero() {
 		heap.Remove(h, item.index)
 	}
-	item.at = at
+	item.dueAt = at
 	if !at.IsZero() {
 		heap.Push(h, item)
 	}
@@ -30,7 +30,7 @@ func (h *timeHeap) remove(item *heapItem) { h.set(item, time.Time{}) }
 
 // popDue removes and returns the first entry, if its time has been reached.
 func (h *timeHeap) popDue(now time.Time) (*jobState, bool) {
-	if len(*h) == 0 || (*h)[0].at.After(now) {
+	if len(*h) == 0 || (*h)[0].dueAt.After(now) {
 		return nil, false
 	}
 	first := (*h)[0]
@@ -43,7 +43,7 @@ func (h timeHeap) untilNext(now time.Time) time.Duration {
 	if len(h) == 0 {
 		return maxSleep
 	}
-	return min(maxSleep, max(0, h[0].at.Sub(now)))
+	return min(maxSleep, max(0, h[0].dueAt.Sub(now)))
 }
 
 // namesDueBy returns the names of the entries whose time has been reached, in any order. It skips subtrees that lie in the future.
@@ -52,7 +52,7 @@ func (h timeHeap) namesDueBy(now time.Time) []string {
 	for next := []int{0}; len(next) > 0; {
 		i := next[len(next)-1]
 		next = next[:len(next)-1]
-		if i >= len(h) || h[i].at.After(now) {
+		if i >= len(h) || h[i].dueAt.After(now) {
 			continue
 		}
 		names = append(names, h[i].entry.name)
@@ -63,7 +63,7 @@ func (h timeHeap) namesDueBy(now time.Time) []string {
 }
 
 func (h timeHeap) Len() int           { return len(h) }
-func (h timeHeap) Less(i, j int) bool { return h[i].at.Before(h[j].at) }
+func (h timeHeap) Less(i, j int) bool { return h[i].dueAt.Before(h[j].dueAt) }
 
 func (h timeHeap) Swap(i, j int) {
 	h[i], h[j] = h[j], h[i]

@@ -33,8 +33,8 @@ const (
 // ErrNoPermit is returned by Take if no permit became free in time or the sweeper is stopping.
 var ErrNoPermit = errors.New("too many logins are running: try again later")
 
-// permits counts the jobs in each stage: preparing, sending requests and storing results. Sweeper.mu guards it.
-type permits struct {
+// permitTracker counts the jobs in each stage: preparing, sending requests and storing results. Sweeper.mu guards it.
+type permitTracker struct {
 	preparingJobCount int // jobs that have started but have no permit yet
 	sendingJobCount   int
 	storingJobCount   int
@@ -43,7 +43,7 @@ type permits struct {
 }
 
 // canStartJob reports whether another job may start.
-func (p *permits) canStartJob(total int, now time.Time) bool {
+func (p *permitTracker) canStartJob(total int, now time.Time) bool {
 	if p.preparingJobCount+p.sendingJobCount+p.storingJobCount >= 2*total {
 		return false
 	}
@@ -51,7 +51,7 @@ func (p *permits) canStartJob(total int, now time.Time) bool {
 }
 
 // handToNextJob hands a released permit to the first waiting job, unless more permits are in use than the current limit allows.
-func (p *permits) handToNextJob(total int, now time.Time) {
+func (p *permitTracker) handToNextJob(total int, now time.Time) {
 	p.lastReleasedAt = now
 	p.storingJobCount++
 	if len(p.waiting) == 0 || p.sendingJobCount > total {

@@ -123,8 +123,8 @@ func (s *Sweeper) openSweep(now time.Time) {
 	}
 }
 
-// record adds a result to the running sweep if the sweep is waiting for it.
-func (s *Sweeper) record(result Result, now time.Time) {
+// addResultToOpenSweep adds a result to the running sweep if the sweep is waiting for it.
+func (s *Sweeper) addResultToOpenSweep(result Result, now time.Time) {
 	if s.current == nil {
 		return
 	}

@@ -55,16 +55,16 @@ type Sweeper struct {
 	mu                sync.Mutex
 	nextRuns          timeHeap               // by the time of the next run; a waiting or running job is not in it
 	earliestTimes     timeHeap               // by JobSchedule.earliest; includes waiting and running jobs, so Due and Backlog need no full scan
-	queues            map[string][]*jobState // waiting jobs by host, oldest first
+	waitingJobsByHost map[string][]*jobState // waiting jobs by host, oldest first
 	queuedHosts       []string               // hosts with waiting jobs, in round-robin order
 	runningJobsByHost map[string]int
 	slowHosts         map[string]bool // hosts whose last job took at least slowJobThreshold
-	permits           permits
+	permits           permitTracker
 	latestClockTime   time.Time // latest wall-clock time seen
 	entries           map[string]*jobState
 	current           *Sweep
 	last              LastSweep
-	changed           chan struct{}
+	wakeSignal        chan struct{}
 	stopSignal        <-chan struct{} // closed when the context of Run is done
 	jobs              sync.WaitGroup
 }
@@ -76,11 +76,11 @@ type LastSweep struct{ Started, Finished time.Time }
 func NewSweeper(runner JobRunner) *Sweeper {
 	return &Sweeper{
 		jobRunner:         runner,
-		queues:            map[string][]*jobState{},
+		waitingJobsByHost: map[string][]*jobState{},
 		runningJobsByHost: map[string]int{},
 		slowHosts:         map[string]bool{},
 		entries:           map[string]*jobState{},
-		changed:           make(chan struct{}, 1),
+		wakeSignal:        make(chan struct{}, 1),
 	}
 }
 
@@ -117,7 +117,7 @@ func (s *Sweeper) Run(ctx, jobCtx context.Context) {
 			s.jobs.Wait()
 			return
 		case <-timer.C:
-		case <-s.changed:
+		case <-s.wakeSignal:
 			timer.Stop()
 		}
 	}
@@ -170,11 +170,11 @@ func (s *Sweeper) enqueueIfAllowed(e *jobState, limits Limits, now time.Time) {
 
 func (s *Sweeper) enqueue(e *jobState) {
 	host := e.times.Host
-	if len(s.queues[host]) == 0 {
+	if len(s.waitingJobsByHost[host]) == 0 {
 		s.queuedHosts = append(s.queuedHosts, host)
 	}
 	e.inHostQueue = true
-	s.queues[host] = append(s.queues[host], e)
+	s.waitingJobsByHost[host] = append(s.waitingJobsByHost[host], e)
 }
 
 // startQueuedJobs starts one job for each host in turn until the limits are reached.
@@ -190,13 +190,13 @@ func (s *Sweeper) startQueuedJobs(ctx context.Context, limits Limits) {
 		}
 
 		skipped = 0
-		line := s.queues[host]
+		line := s.waitingJobsByHost[host]
 		e := line[0]
-		s.queues[host] = line[1:]
+		s.waitingJobsByHost[host] = line[1:]
 		if len(line) > 1 {
 			s.queuedHosts = append(s.queuedHosts, host)
 		} else {
-			delete(s.queues, host)
+			delete(s.waitingJobsByHost, host)
 		}
 
 		s.launch(ctx, e, host)
@@ -241,10 +241,10 @@ func (s *Sweeper) finishJob(e *jobState, result Result) {
 	if !result.Failed {
 		e.lastIdleAt = now
 	}
-	s.record(result, now)
+	s.addResultToOpenSweep(result, now)
 	s.reschedule(e.name, now)
 
-	if !e.nextRunsItem.at.IsZero() && !e.nextRunAt().After(now) {
+	if !e.nextRunsItem.dueAt.IsZero() && !e.nextRunAt().After(now) {
 		// The job has just run, but is due again at once: its result could not be stored, or its check made a rotation due. Delay the next
 		// run to avoid a busy loop.
 		e.notBefore = now.Add(retryPause)
@@ -282,13 +282,13 @@ func (s *Sweeper) reschedule(name string, now time.Time) {
 			s.nextRuns.remove(&e.nextRunsItem)
 			s.earliestTimes.remove(&e.earliestTimesItem)
 			delete(s.entries, name)
-			s.record(Result{Name: name, Action: account.ActionSkip, Reason: "deleted"}, now)
+			s.addResultToOpenSweep(Result{Name: name, Action: account.ActionSkip, Reason: "deleted"}, now)
 		}
 		return
 	}
 
 	if !known {
-		e = newEntry(name)
+		e = newJobState(name)
 		s.entries[name] = e
 	} else if !e.isDue(now) {
 		e.lastIdleAt = now
@@ -304,7 +304,7 @@ func (s *Sweeper) reschedule(name string, now time.Time) {
 
 func (s *Sweeper) wake() {
 	select {
-	case s.changed <- struct{}{}:
+	case s.wakeSignal <- struct{}{}:
 	default:
 	}
 }

@@ -20,21 +20,21 @@ const (
 	refreshDivisor = 3
 	// maxUserTokens limits the size of each map in the cache. It is higher than the number of integrations expected in any mount.
 	maxUserTokens = 100_000
-	// otherUsersTrialInterval limits how often a refused token request of a signer is repeated for other users, to learn whether the user
+	// otherUsersRetryInterval limits how often a refused token request of a signer is repeated for other users, to learn whether the user
 	// or the key is at fault.
-	otherUsersTrialInterval = time.Minute
+	otherUsersRetryInterval = time.Minute
 )
 
 // userTokens holds the tokens of integration users and the state of their requests, in memory only. Its zero value is ready.
 type userTokens struct {
-	mu                  sync.Mutex
-	byUser              map[tokenCacheKey]*cachedToken
-	pacersByDomain      map[string]*pacer     // by the domain's URL
-	otherUsersTriedAt   map[string]*time.Time // by signer ID: when a refused request was last repeated for other users
-	results             map[signerUser]*lastRequestResult
-	lastStoredSequences map[string]*int64  // by signer ID: the highest requestSequence among the requests whose results were stored
-	requestSequence     atomic.Int64       // numbers requests in the order in which they begin
-	requests            singleflight.Group // running token requests, keyed by *cachedToken pointer
+	mu                        sync.Mutex
+	byUser                    map[tokenCacheKey]*cachedToken
+	pacersByDomain            map[string]*pacer     // by the domain's URL
+	otherUsersTriedAtBySigner map[string]*time.Time // by signer ID: when a refused request was last repeated for other users
+	results                   map[signerUser]*lastRequestResult
+	storedSequenceBySigner    map[string]*int64  // by signer ID: the highest requestSequence among the requests whose results were stored
+	requestSequence           atomic.Int64       // numbers requests in the order in which they begin
+	requests                  singleflight.Group // running token requests, keyed by *cachedToken pointer
 }
 
 // tokenCacheKey is the cache key of a token. It includes the signer's revision, so that editing a signer invalidates its tokens.
@@ -54,7 +54,7 @@ func cacheKeyOf(signer store.SignerEntry, entry store.IntegrationEntry) tokenCac
 type signerUser struct{ signerID, username string }
 
 // lastRequestResult holds the time of a user's last token request, in the field that matches the outcome. At most one field is set.
-type lastRequestResult struct{ issued, refused time.Time }
+type lastRequestResult struct{ issuedAt, refusedAt time.Time }
 
 type cachedToken struct {
 	token                 oracle.UserToken
@@ -63,30 +63,30 @@ type cachedToken struct {
 	err                   error // the error of the last failed request
 	domainRefusedNewToken bool  // the domain has refused a token request since it issued the cached token
 
-	rateLimitedUntil time.Time // when the rate limit lets the running request proceed
-	delayErr         error     // returned to callers that cannot wait until rateLimitedUntil
-	// answerDeadline is when readers stop waiting for the domain to answer the running request, whose attempts together get answerWait. It
+	limiterWaitEndsAt time.Time // when the rate limit lets the running request proceed
+	rateLimitErr      error     // returned to callers that cannot wait until limiterWaitEndsAt
+	// domainAnswerDeadline is when readers stop waiting for the domain to answer the running request, whose attempts together get answerWait. It
 	// is zero unless an attempt is waiting for its answer.
-	answerDeadline time.Time
+	domainAnswerDeadline time.Time
 }
 
 func (k cachedToken) isDomainAnswerOverdue() bool {
-	return !k.answerDeadline.IsZero() && !clock.Monotonic().Before(k.answerDeadline)
+	return !k.domainAnswerDeadline.IsZero() && !clock.Monotonic().Before(k.domainAnswerDeadline)
 }
 
 func (k cachedToken) valid() bool { return k.token.Left(clock.Monotonic()) > 0 }
 
-// serves reports whether the cached token can be returned without requesting a new one. Normally the token must have enough
+// isReusable reports whether the cached token can be returned without requesting a new one. Normally the token must have enough
 // lifetime left. Within requestInterval of the last request, any unexpired token will do.
-func (k cachedToken) serves(atLeast time.Duration) bool {
+func (k cachedToken) isReusable(atLeast time.Duration) bool {
 	left := k.token.Left(clock.Monotonic())
 	enough := left >= atLeast && left > k.token.Expires.Sub(k.receivedAt)/refreshDivisor
 	justRequested := time.Since(k.failedAt) < requestInterval || time.Since(k.receivedAt) < requestInterval
 	return left > 0 && (enough || justRequested)
 }
 
-// getOrCreate returns the value for key, adding a zero value if there is none. If the map is full, getOrCreate empties it before adding.
-func getOrCreate[K comparable, V any](m *map[K]*V, key K) *V {
+// getOrCreateBounded returns the value for key, adding a zero value if there is none. If the map is full, getOrCreateBounded empties it before adding.
+func getOrCreateBounded[K comparable, V any](m *map[K]*V, key K) *V {
 	value, found := (*m)[key]
 	if !found {
 		if *m == nil || len(*m) >= maxUserTokens {
@@ -101,7 +101,7 @@ func getOrCreate[K comparable, V any](m *map[K]*V, key K) *V {
 func (t *userTokens) entryFor(key tokenCacheKey) *cachedToken {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return getOrCreate(&t.byUser, key)
+	return getOrCreateBounded(&t.byUser, key)
 }
 
 func (t *userTokens) peek(cached *cachedToken) cachedToken {
@@ -119,7 +119,7 @@ func (t *userTokens) peekWithoutStaleToken(cached *cachedToken, need tokenNeed) 
 	return known
 }
 
-func (t *userTokens) set(cached *cachedToken, change func(*cachedToken)) {
+func (t *userTokens) updateCachedToken(cached *cachedToken, change func(*cachedToken)) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	change(cached)
@@ -127,7 +127,7 @@ func (t *userTokens) set(cached *cachedToken, change func(*cachedToken)) {
 
 // noteResult caches the result of a token request.
 func (t *userTokens) noteResult(cached *cachedToken, token oracle.UserToken, err error) {
-	t.set(cached, func(k *cachedToken) {
+	t.updateCachedToken(cached, func(k *cachedToken) {
 		if err == nil {
 			k.token = token
 			k.receivedAt = clock.Monotonic()
@@ -158,16 +158,16 @@ func (t *userTokens) dropFailures(signerID string) {
 func (t *userTokens) pacerOf(domainURL string) *pacer {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return getOrCreate(&t.pacersByDomain, strings.TrimSuffix(strings.ToLower(domainURL), ":443"))
+	return getOrCreateBounded(&t.pacersByDomain, strings.TrimSuffix(strings.ToLower(domainURL), ":443"))
 }
 
-// claimOtherUsersTrial reports whether the caller should repeat a refused token request for other users, to learn whether the key is at fault.
-// It returns true at most once per otherUsersTrialInterval for each signer.
-func (t *userTokens) claimOtherUsersTrial(signerID string) bool {
+// claimRetryAsOtherUsers reports whether the caller should repeat a refused token request for other users, to learn whether the key is at fault.
+// It returns true at most once per otherUsersRetryInterval for each signer.
+func (t *userTokens) claimRetryAsOtherUsers(signerID string) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	last := getOrCreate(&t.otherUsersTriedAt, signerID)
-	if time.Since(*last) < otherUsersTrialInterval {
+	last := getOrCreateBounded(&t.otherUsersTriedAtBySigner, signerID)
+	if time.Since(*last) < otherUsersRetryInterval {
 		return false
 	}
 	*last = clock.Monotonic()
@@ -178,7 +178,7 @@ func (t *userTokens) claimOtherUsersTrial(signerID string) bool {
 func (t *userTokens) claimHighestSequence(signerID string, sequence int64) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	latest := getOrCreate(&t.lastStoredSequences, signerID)
+	latest := getOrCreateBounded(&t.storedSequenceBySigner, signerID)
 	*latest = max(*latest, sequence)
 	return *latest == sequence
 }
@@ -196,5 +196,5 @@ func (t *userTokens) lastResult(user signerUser) (lastRequestResult, bool) {
 func (t *userTokens) setResult(user signerUser, result lastRequestResult) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	*getOrCreate(&t.results, user) = result
+	*getOrCreateBounded(&t.results, user) = result
 }

@@ -50,8 +50,8 @@ func (m *Manager) importNextCertificate(ctx context.Context, name string, now ti
 		for i, k := range s.Keys {
 			if k.Alias == key.Alias {
 				k.CertificateImported = k.CertificateImported || imported
-				k.ImportTried = now
-				k.DirectoryError = failure
+				k.ImportOrRemovalTriedAt = now
+				k.ImportOrRemovalError = failure
 				k.TrialFailedAt = time.Time{} // the import may have made the domain trust the key, so allow its next test at once
 				s.Keys[i] = k
 			}
@@ -135,8 +135,8 @@ func (m *Manager) sendCertificateRequest(ctx context.Context, signer store.Signe
 		return answer
 	}
 
-	// LogIn logs in by looking up a user. NoRows only means that this user does not exist, so the directory has a token then too.
-	login := m.directories.LogIn(ctx, signer.Signer.Directory)
+	// LogInToCacheToken logs in by looking up a user. NoRows only means that this user does not exist, so the directory has a token then too.
+	login := m.directoryAuth.LogInToCacheToken(ctx, signer.Signer.Directory)
 	if login.Outcome != oracle.OK && login.Outcome != oracle.NoRows {
 		return login
 	}

@@ -29,7 +29,7 @@ func (m *Manager) TokenForCheck(ctx context.Context, name string, entry store.In
 	known := m.tokens.peekWithoutStaleToken(cached, need)
 	hasFallback := known.valid() && !known.domainRefusedNewToken
 	pacer := m.tokens.pacerOf(from.domainURL)
-	if hasFallback && (known.serves(longerThanAnyToken) || pacer.requestsInLastMinute(clock.Monotonic()) >= busyRequestsPerMinute) {
+	if hasFallback && (known.isReusable(longerThanAnyToken) || pacer.requestsInLastMinute(clock.Monotonic()) >= busyRequestsPerMinute) {
 		return known.token, nil
 	}
 

@@ -28,8 +28,8 @@ func (m *Manager) requestClientToken(ctx context.Context, name string, entry sto
 	domain.ServerURL = entry.Client.DomainURL
 	login := oracle.Login{Username: entry.Username, Password: entry.Client.Secret.Value}
 
-	client := pacedClient{pacer: m.tokens.pacerOf(domain.ServerURL), maxAttempts: tokenAttempts}
-	m.tokens.recordRequestWaits(&client, cached)
+	client := pacedClient{pacer: m.tokens.pacerOf(domain.ServerURL), maxAttemptsPerToken: tokenAttempts}
+	m.tokens.installWaitHooks(&client, cached)
 	token, err := client.token(ctx, func() (oracle.UserToken, oracle.TokenRefusal, oracle.Answer) {
 		return m.oracle.ClientToken(ctx, domain, login, entry.Client.Scope)
 	})

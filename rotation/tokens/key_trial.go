@@ -28,7 +28,7 @@ type multiKeyTokenTrial struct {
 	keysToTry           []store.SigningKey                       // the keys that are still worth trying, in order
 	results             map[string]account.KeyTokenRequestResult // the last answer for each key, by alias
 	triedUsers          []string                                 // the users tried so far
-	ledgers             map[string]lockout.Ledger                // by user name; only for the users to try that have an integration
+	ledgersByUsername   map[string]lockout.Ledger                // by user name; only for the users to try that have an integration
 	issued              bool
 	lastRequestSequence int64 // the requestSequence of this trial's last request
 }
@@ -47,7 +47,7 @@ func (t *multiKeyTokenTrial) tryUser(ctx context.Context, username string) (orac
 		if err == nil {
 			t.issued = true
 			t.results[key.Alias] = account.KeyTokenRequestResult{Username: username, Answer: oracle.Answer{Outcome: oracle.OK}}
-			t.cache.setResult(user, lastRequestResult{issued: clock.Now()})
+			t.cache.setResult(user, lastRequestResult{issuedAt: clock.Now()})
 			return token, nil
 		}
 
@@ -64,7 +64,7 @@ func (t *multiKeyTokenTrial) tryUser(ctx context.Context, username string) (orac
 			}
 			return token, err
 		case failure.Refusal.MayConcernUser(): // the key may still work for another user
-			t.cache.setResult(user, lastRequestResult{refused: clock.Now()})
+			t.cache.setResult(user, lastRequestResult{refusedAt: clock.Now()})
 		default: // the key would be refused for every user
 			t.keysToTry = slices.DeleteFunc(t.keysToTry, func(k store.SigningKey) bool { return k.Alias == key.Alias })
 		}
@@ -106,7 +106,7 @@ func (t *multiKeyTokenTrial) dropUserRefusals() {
 // Refusals that may be specific to the user are removed from t.results, so that they do not count against a key.
 func (t *multiKeyTokenTrial) tokenFor(ctx context.Context, mount *store.Cache, entry store.IntegrationEntry) (oracle.UserToken, error) {
 	token, err := t.tryUser(ctx, entry.Username)
-	if !isTokenRefusal(err) || len(t.keysToTry) == 0 || !t.cache.claimOtherUsersTrial(t.signer.Signer.ID) {
+	if !isTokenRefusal(err) || len(t.keysToTry) == 0 || !t.cache.claimRetryAsOtherUsers(t.signer.Signer.ID) {
 		t.dropUserRefusals()
 		return token, err
 	}
@@ -128,9 +128,9 @@ func (t *multiKeyTokenTrial) attributeRefusalsToLockout(guess bool) {
 		return
 	}
 
-	allLocked := !slices.ContainsFunc(t.triedUsers, func(user string) bool { return !t.ledgers[user].ShowsLockedOrInactive() })
+	allLocked := !slices.ContainsFunc(t.triedUsers, func(user string) bool { return !t.ledgersByUsername[user].ShowsLockedOrInactive() })
 	for alias, result := range t.results {
-		shown, _ := t.ledgers[result.Username].FreshStatus()
+		shown, _ := t.ledgersByUsername[result.Username].FreshStatus()
 		mayBeLocked := len(t.triedUsers) == 1 && result.Refusal == oracle.AssertionRefused && shown.Locked != oracle.No
 		result.RefusalCausedByUser = result.Refusal.MayConcernUser() && (allLocked || (guess && mayBeLocked))
 		t.results[alias] = result
@@ -166,7 +166,7 @@ func (t *multiKeyTokenTrial) usersToTry(mount *store.Cache, signerName string) [
 			cached.TokenRecord = nil // the record is not about tokens from this signer
 		}
 		add(cached.Entry.Username, cached.TokenRecord)
-		t.ledgers[cached.Entry.Username] = mount.LedgerOf(cached.Entry.Account())
+		t.ledgersByUsername[cached.Entry.Username] = mount.LedgerOf(cached.Entry.Account())
 	}
 
 	for _, pattern := range t.signer.Signer.AllowedUsernames {
@@ -176,8 +176,8 @@ func (t *multiKeyTokenTrial) usersToTry(mount *store.Cache, signerName string) [
 	}
 
 	slices.SortStableFunc(users, func(a, b string) int {
-		earlierRefusal := last[a].refused.Compare(last[b].refused)
-		laterToken := last[b].issued.Compare(last[a].issued)
+		earlierRefusal := last[a].refusedAt.Compare(last[b].refusedAt)
+		laterToken := last[b].issuedAt.Compare(last[a].issuedAt)
 		return cmp.Or(earlierRefusal, laterToken)
 	})
 	return users
@@ -190,9 +190,9 @@ func (t *multiKeyTokenTrial) lastResult(username string, stored *account.Record)
 	switch {
 	case found || stored == nil:
 	case stored.FailureReason == account.ReasonTokenDenied:
-		result.refused = stored.LastCheck
+		result.refusedAt = stored.LastCheck
 	default:
-		result.issued = stored.LastSuccess
+		result.issuedAt = stored.LastSuccess
 	}
 	return result
 }
@@ -219,9 +219,9 @@ func (m *Manager) tokenRequest(ctx context.Context, s store.SignerEntry, key sto
 	return func() (oracle.UserToken, oracle.TokenRefusal, oracle.Answer) { return m.oracle.UserToken(ctx, request) }
 }
 
-// VerifySignerTrusted requests a token for the integration's user, to confirm that the identity domain trusts a new signer's key. A signer that
+// VerifyAndPromoteFirstKey requests a token for the integration's user, to confirm that the identity domain trusts a new signer's key. A signer that
 // allows only wildcard user names needs this, because it knows no real user until an integration supplies a name.
-func (m *Manager) VerifySignerTrusted(ctx context.Context, entry store.IntegrationEntry) error {
+func (m *Manager) VerifyAndPromoteFirstKey(ctx context.Context, entry store.IntegrationEntry) error {
 	signer, _ := m.cache.Signer(entry.Signer)
 	// A user that the signer may not serve is no error here, because TokenForCheck reports that later.
 	permitted := signer.Signer.CheckUserAllowed(entry.Username, entry.ServerURL) == nil
@@ -239,12 +239,12 @@ func (m *Manager) newKeyTrial(signer store.SignerEntry, phases ...account.KeyPha
 		cache:               &m.tokens,
 		request:             m.tokenRequest,
 		results:             map[string]account.KeyTokenRequestResult{},
-		ledgers:             map[string]lockout.Ledger{},
+		ledgersByUsername:   map[string]lockout.Ledger{},
 		lastRequestSequence: m.tokens.requestSequence.Add(1),
-		client:              pacedClient{pacer: m.tokens.pacerOf(signer.Signer.URL), maxAttempts: tokenAttempts},
+		client:              pacedClient{pacer: m.tokens.pacerOf(signer.Signer.URL), maxAttemptsPerToken: tokenAttempts},
 	}
 	if signer.Signer.Health.State == account.SignerUnreachable { // the domain is known to be down, so quick retries would not help
-		t.client.maxAttempts = 1
+		t.client.maxAttemptsPerToken = 1
 	}
 
 	for _, phase := range phases {

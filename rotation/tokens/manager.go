@@ -24,28 +24,28 @@ type VaultNode interface {
 
 // DirectoryAuthenticator logs in to an identity domain with a directory's OAuth client, if the lockout guard allows it.
 type DirectoryAuthenticator interface {
-	LogIn(ctx context.Context, name string) oracle.Answer
+	LogInToCacheToken(ctx context.Context, name string) oracle.Answer
 }
 
 // Manager maintains the signers of a mount and gets tokens with them.
 type Manager struct {
-	vault       VaultNode
-	store       *store.Store
-	cache       *store.Cache
-	jobs        *jobs.Group
-	oracle      Domain
-	directories DirectoryAuthenticator
-	tokens      userTokens
+	vault         VaultNode
+	store         *store.Store
+	cache         *store.Cache
+	jobs          *jobs.Group
+	oracle        Domain
+	directoryAuth DirectoryAuthenticator
+	tokens        userTokens
 }
 
 // NewManager returns a Manager with an empty token cache.
 func NewManager(vault VaultNode, entries *store.Store, group *jobs.Group, domain Domain, directories DirectoryAuthenticator) *Manager {
 	return &Manager{
-		vault:       vault,
-		store:       entries,
-		cache:       entries.Cache(),
-		jobs:        group,
-		oracle:      domain,
-		directories: directories,
+		vault:         vault,
+		store:         entries,
+		cache:         entries.Cache(),
+		jobs:          group,
+		oracle:        domain,
+		directoryAuth: directories,
 	}
 }

@@ -93,21 +93,21 @@ func (p *pacer) reserve(now, deadline time.Time) (time.Time, error) {
 	}
 
 	if at.After(now) && at.Add(minResponseTime).After(deadline) {
-		return at, p.delayErrorLocked(now, at)
+		return at, p.newCannotWaitErrorLocked(now, at)
 	}
 
 	p.slots = append(p.slots[max(0, n+1-perMinute):], at)
 	return at, nil
 }
 
-// delayError returns the error for a caller that cannot wait for its send time: a NoTokenError during an outage, or else a PacedError.
-func (p *pacer) delayError(now, at time.Time) error {
+// newCannotWaitError returns the error for a caller that cannot wait for its send time: a NoTokenError during an outage, or else a PacedError.
+func (p *pacer) newCannotWaitError(now, at time.Time) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.delayErrorLocked(now, at)
+	return p.newCannotWaitErrorLocked(now, at)
 }
 
-func (p *pacer) delayErrorLocked(now, at time.Time) error {
+func (p *pacer) newCannotWaitErrorLocked(now, at time.Time) error {
 	long := !p.throttledSince.IsZero() && p.pausedUntil.Sub(p.throttledSince) > longThrottle
 	if now.Before(p.pausedUntil) && (long || p.pauseCause.Outcome != oracle.Throttled) {
 		cause := p.pauseCause
@@ -147,10 +147,10 @@ func (p *pacer) observe(answer oracle.Answer, now time.Time) {
 
 // pacedClient requests tokens within a domain's rate limit. Contexts passed to its methods must have a deadline.
 type pacedClient struct {
-	pacer       *pacer
-	maxAttempts int                              // maximum requests per token, not counting those answered with HTTP 429
-	onDelay     func(until time.Time, err error) // optional; called before waiting for the rate limit; err is for callers that cannot wait
-	onSend      func() (ended func())            // optional; called before each request
+	pacer               *pacer
+	maxAttemptsPerToken int                              // maximum requests per token, not counting those answered with HTTP 429
+	onDelay             func(until time.Time, err error) // optional; called before waiting for the rate limit; err is for callers that cannot wait
+	onSend              func() (ended func())            // optional; called before each request
 }
 
 // A tokenRequest sends one request for a token.
@@ -181,7 +181,7 @@ func (c pacedClient) token(ctx context.Context, request tokenRequest) (oracle.Us
 		damaged := answer.Outcome == oracle.UnexpectedContent && answer.Delivery != oracle.NotSent // such as HTML or a truncated body
 		blocked := answer.Outcome == oracle.Blocked || answer.Outcome == oracle.Firewall           // gateways send stray 403s
 		transient := refusal == oracle.NotRefused && (outage || damaged || blocked)
-		if !transient || failures >= c.maxAttempts || !jobs.Sleep(ctx, firstBackoff<<(failures-1)) {
+		if !transient || failures >= c.maxAttemptsPerToken || !jobs.Sleep(ctx, firstBackoff<<(failures-1)) {
 			return oracle.UserToken{}, failure
 		}
 	}
@@ -204,7 +204,7 @@ func (c pacedClient) wait(ctx context.Context) error {
 			return err
 		}
 
-		err = c.pacer.delayError(now, at)
+		err = c.pacer.newCannotWaitError(now, at)
 		if c.onDelay != nil {
 			c.onDelay(at, err)
 		}

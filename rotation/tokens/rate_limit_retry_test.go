@@ -19,7 +19,7 @@ func TestFailureIsKeptIfTheLimitPreventsItsRetry(t *testing.T) {
 		defer cancel()
 
 		oneLeft := &pacer{slots: slices.Repeat([]time.Time{time.Now()}, perMinute-1)}
-		_, err := pacedClient{pacer: oneLeft, maxAttempts: tokenAttempts}.token(ctx, func() (oracle.UserToken, oracle.TokenRefusal, oracle.Answer) {
+		_, err := pacedClient{pacer: oneLeft, maxAttemptsPerToken: tokenAttempts}.token(ctx, func() (oracle.UserToken, oracle.TokenRefusal, oracle.Answer) {
 			return oracle.UserToken{}, oracle.NotRefused, oracle.Answer{Outcome: oracle.Unavailable}
 		})
 

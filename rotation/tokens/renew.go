@@ -28,7 +28,7 @@ func (m *Manager) AdvanceKeyRenewal(ctx context.Context, name string) error {
 		}
 
 		now := clock.Now()
-		step, at := signer.ToAccount().Next(now)
+		step, at := signer.ToAccount().NextStep(now)
 		if step == account.SignerIdle || at.After(now) {
 			return nil
 		}
@@ -57,7 +57,7 @@ func (m *Manager) runStep(ctx context.Context, name string, step account.SignerS
 		_, err := m.testAndPromoteKeyAs(ctx, name, "", true)
 		return err
 	case account.DestroyKey:
-		return m.destroyKeys(ctx, name, now)
+		return m.destroyRetiredKeys(ctx, name, now)
 	case account.ImportKey:
 		return m.importNextCertificate(ctx, name, now)
 	case account.SignerIdle:
@@ -74,7 +74,7 @@ func (m *Manager) makeNextKey(ctx context.Context, name string, now time.Time) e
 			return s, ErrSignerChanged
 		}
 
-		if !next.ImportTried.IsZero() { // the stale key's certificate may have been imported, so schedule its removal
+		if !next.ImportOrRemovalTriedAt.IsZero() { // the stale key's certificate may have been imported, so schedule its removal
 			s = s.WithState(s.ToAccount().AfterKeyDiscard(next.Alias, now))
 		}
 
@@ -116,16 +116,16 @@ func (m *Manager) RenewSigner(ctx context.Context, name string, discard bool) (d
 	return discarded, err
 }
 
-// destroyKeys destroys the retired keys whose tokens have expired, and removes their certificates from the domain through the
+// destroyRetiredKeys destroys the retired keys whose tokens have expired, and removes their certificates from the domain through the
 // signer's directory. If the signer has no directory, its status message asks an operator to remove the certificates.
-func (m *Manager) destroyKeys(ctx context.Context, name string, now time.Time) error {
+func (m *Manager) destroyRetiredKeys(ctx context.Context, name string, now time.Time) error {
 	// Destroy the private keys first, so that this does not depend on the domain.
 	signer, err := m.changeSigner(ctx, name, func(s store.SignerEntry) (store.SignerEntry, error) {
 		for i, k := range s.Keys {
 			if k.Phase == account.KeyRetired && !s.ToAccount().DestroyAt(k.SigningKey).After(now) {
 				s.Keys[i].Private = secret.Stored{}
 				s.Keys[i].Destroyed = true
-				s.Keys[i].ImportTried = time.Time{} // for a destroyed key, ImportTried is the last attempt to remove its certificate
+				s.Keys[i].ImportOrRemovalTriedAt = time.Time{} // for a destroyed key, ImportOrRemovalTriedAt is the last attempt to remove its certificate
 			}
 		}
 		return s, nil
@@ -149,8 +149,8 @@ func (m *Manager) destroyKeys(ctx context.Context, name string, now time.Time) e
 		// Store the failures, which delays the next attempt. Skip that if the step was canceled, so that it is retried at once.
 		for i, k := range s.Keys {
 			if failure, failed := failures[k.Alias]; failed && !interrupted(ctx) {
-				s.Keys[i].DirectoryError = failure
-				s.Keys[i].ImportTried = now
+				s.Keys[i].ImportOrRemovalError = failure
+				s.Keys[i].ImportOrRemovalTriedAt = now
 			}
 		}
 		return s, nil
@@ -190,23 +190,23 @@ func (m *Manager) removeDestroyedKeyCerts(
 // interrupted reports whether a step was canceled, for example by a Vault failover. Such a step is retried without a delay.
 func interrupted(ctx context.Context) bool { return errors.Is(ctx.Err(), context.Canceled) }
 
-// SignerTrial is the result of TestAndPromoteKey, which requests a token to learn whether the identity domain trusts a signer's keys.
-type SignerTrial struct {
+// SignerKeyTestResult is the result of TestAndPromoteKey, which requests a token to learn whether the identity domain trusts a signer's keys.
+type SignerKeyTestResult struct {
 	Warnings []string // why each failed key got no token, or why no request was sent
 }
 
 // TestAndPromoteKey requests a token with the signer's pending key (KeyNext), and promotes that key to KeyCurrent on success. If the pending
 // key is missing or refused, TestAndPromoteKey tests the key that is already in use.
-func (m *Manager) TestAndPromoteKey(ctx context.Context, name string) (SignerTrial, error) {
+func (m *Manager) TestAndPromoteKey(ctx context.Context, name string) (SignerKeyTestResult, error) {
 	return m.testAndPromoteKeyAs(ctx, name, "", false)
 }
 
 // testAndPromoteKeyAs tests a signer's next and current key by requesting a token, and promotes the next key if it works. If user is not empty,
 // that user is tried first. Set scheduled for a test that the engine starts by itself.
-func (m *Manager) testAndPromoteKeyAs(ctx context.Context, name, user string, scheduled bool) (SignerTrial, error) {
+func (m *Manager) testAndPromoteKeyAs(ctx context.Context, name, user string, scheduled bool) (SignerKeyTestResult, error) {
 	signer, err := m.store.Signer(ctx, name)
 	if err != nil || !signer.Signer.Configured() {
-		return SignerTrial{}, err
+		return SignerKeyTestResult{}, err
 	}
 
 	trial := m.newKeyTrial(signer, account.KeyNext, account.KeyCurrent)
@@ -218,7 +218,7 @@ func (m *Manager) testAndPromoteKeyAs(ctx context.Context, name, user string, sc
 	// Testing a key means requesting a token for a user, so without users the test is postponed.
 	if len(users) == 0 {
 		advice := wording.NoTrialUserAdvice(name) + "; to give an integration this signer, run `vault patch MOUNT/integrations/NAME signer=" + name + "`"
-		return SignerTrial{[]string{advice}}, m.saveTrial(ctx, name, trial, func(s account.Signer) (account.Signer, bool) {
+		return SignerKeyTestResult{[]string{advice}}, m.saveTrial(ctx, name, trial, func(s account.Signer) (account.Signer, bool) {
 			return s.WithTrialPostponed(clock.Now()), true
 		})
 	}
@@ -227,7 +227,7 @@ func (m *Manager) testAndPromoteKeyAs(ctx context.Context, name, user string, sc
 	defer cancel()
 
 	// If the trial cannot finish, nextTrial delays its retry. Otherwise the trial would be due again at once, in a busy loop.
-	var result SignerTrial
+	var result SignerKeyTestResult
 	var paced PacedError
 	var nextTrial time.Time
 	switch err := trial.tryUsers(limited, users); {
@@ -253,7 +253,7 @@ func (m *Manager) testAndPromoteKeyAs(ctx context.Context, name, user string, sc
 		}
 	}
 
-	m.store.RecordSignerAuditGap(ctx, name, signer.ToAccount(), trial.results)
+	m.store.DetectAuditGapFromSigner(ctx, name, signer.ToAccount(), trial.results)
 	return result, m.saveTrial(ctx, name, trial, func(s account.Signer) (account.Signer, bool) {
 		s = s.AfterTrial(trial.results, clock.Now())
 		s.Health.KeyTrialRetryAt = nextTrial

@@ -60,7 +60,7 @@ func (m *Manager) WriteSigner(ctx context.Context, p patch.Signer) (warnings []s
 
 // validateSignerEntry returns an error if a signer's host is not allowed, or if its directory is missing or manages another identity domain.
 func validateSignerEntry(c *store.Cache, s store.SignerEntry) error {
-	if err := store.CheckEntry(c, s); err != nil || s.Signer.Directory == "" {
+	if err := store.CheckHostAndReferences(c, s); err != nil || s.Signer.Directory == "" {
 		return err
 	}
 	directory, _ := c.Directory(s.Signer.Directory)
@@ -96,18 +96,18 @@ func (m *Manager) DeleteSigner(ctx context.Context, name string) (LeftoverCertif
 	return left, err
 }
 
-// BindSignerPod records in Signer.FirstPodURL the first pod that accepted the signer's tokens. It finds that pod in the check results of
+// BindSignerPod records in Signer.FirstAcceptingPodURL the first pod that accepted the signer's tokens. It finds that pod in the check results of
 // the signer's integrations. Call it also before writing or deleting an integration: either may discard those results, and a crash or
-// upgrade may have left FirstPodURL empty.
+// upgrade may have left FirstAcceptingPodURL empty.
 func (m *Manager) BindSignerPod(ctx context.Context, name string) error {
-	if signer, found := m.cache.Signer(name); !found || signer.Signer.FirstPodURL != "" {
+	if signer, found := m.cache.Signer(name); !found || signer.Signer.FirstAcceptingPodURL != "" {
 		return nil
 	}
 
 	for _, integration := range m.cache.IntegrationsUsingSigner(name) {
 		if snapshot, _ := m.cache.Snapshot(integration); !snapshot.TokenRecord().LastSuccess.IsZero() {
 			_, err := m.changeSigner(ctx, name, func(s store.SignerEntry) (store.SignerEntry, error) {
-				s.Signer.FirstPodURL = cmp.Or(s.Signer.FirstPodURL, snapshot.Integration.ServerURL)
+				s.Signer.FirstAcceptingPodURL = cmp.Or(s.Signer.FirstAcceptingPodURL, snapshot.Integration.ServerURL)
 				return s, nil
 			})
 			return err
@@ -124,16 +124,16 @@ func (m *Manager) TryBindSignerPod(ctx context.Context, name string) {
 	}
 }
 
-// UpdateSignerPodURL sets a signer's FirstPodURL to the pod's new URL, once none of the signer's integrations uses the old URL. A failure is only
+// UpdateSignerPodURL sets a signer's FirstAcceptingPodURL to the pod's new URL, once none of the signer's integrations uses the old URL. A failure is only
 // logged, because the signer may serve the new URL anyway: a move requires its allowed_server_hosts to list the exact new host.
 func (m *Manager) UpdateSignerPodURL(ctx context.Context, name string, move store.MoveApproval) {
 	notMoved := func(e store.IntegrationEntry) bool { return e.Signer == name && e.ServerURL == move.From }
-	if signer, _ := m.cache.Signer(name); signer.Signer.FirstPodURL != move.From || len(m.cache.NamesWith(notMoved)) > 0 {
+	if signer, _ := m.cache.Signer(name); signer.Signer.FirstAcceptingPodURL != move.From || len(m.cache.NamesWith(notMoved)) > 0 {
 		return
 	}
 
 	_, err := m.changeSigner(ctx, name, func(s store.SignerEntry) (store.SignerEntry, error) {
-		s.Signer.FirstPodURL = move.To
+		s.Signer.FirstAcceptingPodURL = move.To
 		return s, nil
 	})
 	if err != nil {

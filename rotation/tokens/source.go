@@ -42,7 +42,7 @@ func (m *Manager) permittedTokenSource(ctx context.Context, name string, entry s
 		cacheKey:                 cacheKeyOf(signer, entry),
 		domainURL:                signer.Signer.URL,
 		signerLacksClientOrScope: !signer.Signer.Configured(),
-		signerUntrusted:          !trusted && !signer.Signer.Health.TrialNeedsUser,
+		signerUntrusted:          !trusted && !signer.Signer.Health.KeyTrialLacksUser,
 	}, nil
 }
 

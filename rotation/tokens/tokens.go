@@ -54,16 +54,16 @@ func (e NoTokenError) Error() string {
 
 // A tokenNeed says which cached token a caller accepts, and how long it waits for a new one.
 type tokenNeed struct {
-	desiredLifeLeft       time.Duration
-	requiresFreshToken    bool // the caller accepts no token older than requestInterval, even if no new one is issued
-	stopsAtAnswerDeadline bool // the caller gives up after waiting answerWait for the domain's answer
+	desiredLifeLeft     time.Duration
+	requiresFreshToken  bool // the caller accepts no token older than requestInterval, even if no new one is issued
+	limitsWaitForDomain bool // the caller gives up after waiting answerWait for the domain's answer
 }
 
 // ReadToken returns a token for an application, from the cache or the domain; atLeast is the desired remaining lifetime. If the request
 // fails, ReadToken returns the cached token until that expires. It waits at most answerWait for the domain's answer, because applications
 // repeat a failed read.
 func (m *Manager) ReadToken(ctx context.Context, name string, entry store.IntegrationEntry, atLeast time.Duration) (oracle.UserToken, error) {
-	return m.userToken(ctx, name, entry, tokenNeed{desiredLifeLeft: atLeast, stopsAtAnswerDeadline: true})
+	return m.userToken(ctx, name, entry, tokenNeed{desiredLifeLeft: atLeast, limitsWaitForDomain: true})
 }
 
 // userToken returns the user's cached token, or else requests one and waits for it. Concurrent callers for the same user share one
@@ -76,7 +76,7 @@ func (m *Manager) userToken(ctx context.Context, name string, entry store.Integr
 		}
 
 		cached := m.tokens.entryFor(from.cacheKey)
-		if known := m.tokens.peekWithoutStaleToken(cached, need); known.serves(need.desiredLifeLeft) {
+		if known := m.tokens.peekWithoutStaleToken(cached, need); known.isReusable(need.desiredLifeLeft) {
 			return known.token, nil
 		}
 		if from.signerUntrusted {
@@ -120,7 +120,7 @@ func (t *userTokens) await(ctx context.Context, cached *cachedToken, request <-c
 	// for longer than that.
 	limit := jobs.LoginTimeout + jobs.SaveTimeout
 	if old := t.peekWithoutStaleToken(cached, need); old.token.Left(clock.Monotonic()) > refreshWait {
-		if time.Until(old.rateLimitedUntil) > refreshWait {
+		if time.Until(old.limiterWaitEndsAt) > refreshWait {
 			return old.token, nil
 		}
 		limit = refreshWait
@@ -131,15 +131,15 @@ func (t *userTokens) await(ctx context.Context, cached *cachedToken, request <-c
 
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	err := waitForRequest(ctx, request, func() bool { return need.stopsAtAnswerDeadline && t.peek(cached).isDomainAnswerOverdue() })
+	err := waitForRequest(ctx, request, func() bool { return need.limitsWaitForDomain && t.peek(cached).isDomainAnswerOverdue() })
 
 	switch latest := t.peekWithoutStaleToken(cached, need); {
 	case latest.valid(): // the new token, or the old one if the request failed or is still running
 		return latest.token, nil
 	case err != nil:
 		return oracle.UserToken{}, err
-	case time.Since(latest.rateLimitedUntil) < minResponseTime: // the time ran out because of the rate limit, not a slow domain
-		return oracle.UserToken{}, latest.delayErr
+	case time.Since(latest.limiterWaitEndsAt) < minResponseTime: // the time ran out because of the rate limit, not a slow domain
+		return oracle.UserToken{}, latest.rateLimitErr
 	}
 	return oracle.UserToken{}, errDomainTimeout()
 }
@@ -176,7 +176,7 @@ func (m *Manager) joinRequest(
 ) <-chan singleflight.Result {
 	own, _ := jobs.WithStorageIndexCopy(ctx)
 	return m.tokens.requests.DoChan(fmt.Sprintf("%p", cached), func() (any, error) {
-		if m.tokens.peekWithoutStaleToken(cached, need).serves(need.desiredLifeLeft) { // a request that has just finished has cached a suitable token
+		if m.tokens.peekWithoutStaleToken(cached, need).isReusable(need.desiredLifeLeft) { // a request that has just finished has cached a suitable token
 			return nil, nil
 		}
 		limited, cancel := m.jobs.LoginContext(own)
@@ -209,7 +209,7 @@ func (m *Manager) requestToken(ctx context.Context, name string, entry store.Int
 	}
 
 	trial := m.newKeyTrial(signer, account.KeyCurrent, account.KeyNext)
-	m.tokens.recordRequestWaits(&trial.client, cached)
+	m.tokens.installWaitHooks(&trial.client, cached)
 	token, err := trial.tokenFor(ctx, m.cache, entry)
 	// If the signer was failing and now works, the cached failures of its users are outdated. If it was healthy, each of those failures is
 	// specific to its user and stays cached.
@@ -219,7 +219,7 @@ func (m *Manager) requestToken(ctx context.Context, name string, entry store.Int
 	m.tokens.noteResult(cached, token, err)
 
 	// The domain's answers also show the signer's health.
-	m.store.RecordSignerAuditGap(ctx, entry.Signer, signer.ToAccount(), trial.results)
+	m.store.DetectAuditGapFromSigner(ctx, entry.Signer, signer.ToAccount(), trial.results)
 	decide := func(s account.Signer) (account.Signer, bool) { return s.AfterRequests(trial.results, clock.Now()) }
 	if _, changed := decide(signer.ToAccount()); changed {
 		// Only log a storage error, because it does not affect the token.
@@ -232,19 +232,19 @@ func (m *Manager) requestToken(ctx context.Context, name string, entry store.Int
 
 // ForgetToken removes a token from the cache after the pod has refused it.
 func (m *Manager) ForgetToken(entry store.IntegrationEntry, refused oracle.UserToken) {
-	m.tokens.set(m.cachedFor(entry), func(k *cachedToken) {
+	m.tokens.updateCachedToken(m.cachedFor(entry), func(k *cachedToken) {
 		if k.token.Token.Equal(refused.Token) {
 			k.token = oracle.UserToken{}
 		}
 	})
 }
 
-// recordRequestWaits makes client note in cached what its request is waiting for, so that readers can decide whether to wait too.
-func (t *userTokens) recordRequestWaits(client *pacedClient, cached *cachedToken) {
+// installWaitHooks makes client note in cached what its request is waiting for, so that readers can decide whether to wait too.
+func (t *userTokens) installWaitHooks(client *pacedClient, cached *cachedToken) {
 	client.onDelay = func(until time.Time, err error) {
-		t.set(cached, func(k *cachedToken) {
-			k.rateLimitedUntil = until
-			k.delayErr = err
+		t.updateCachedToken(cached, func(k *cachedToken) {
+			k.limiterWaitEndsAt = until
+			k.rateLimitErr = err
 		})
 	}
 
@@ -252,10 +252,10 @@ func (t *userTokens) recordRequestWaits(client *pacedClient, cached *cachedToken
 	left := answerWait
 	client.onSend = func() (onAnswer func()) {
 		deadline := clock.Monotonic().Add(left)
-		t.set(cached, func(k *cachedToken) { k.answerDeadline = deadline })
+		t.updateCachedToken(cached, func(k *cachedToken) { k.domainAnswerDeadline = deadline })
 		return func() {
 			left = time.Until(deadline)
-			t.set(cached, func(k *cachedToken) { k.answerDeadline = time.Time{} })
+			t.updateCachedToken(cached, func(k *cachedToken) { k.domainAnswerDeadline = time.Time{} })
 		}
 	}
 }

@@ -250,13 +250,13 @@ func (s *story) save() {
 		return data
 	}
 
-	report, err := estate.ReadReport(fleetMount, asJSON("report"))
+	report, err := estate.ParseReportPage(fleetMount, asJSON("report"))
 	mounttest.Must(s.T, err)
 	fleetReport = estate.Mount{Path: fleetMount}.WithReport(report)
 
 	histories := map[string][]estate.Event{}
 	for _, name := range s.names {
-		histories[name], err = estate.ReadHistory(fleetMount, name, asJSON("history/"+name))
+		histories[name], err = estate.ParseHistory(fleetMount, name, asJSON("history/"+name))
 		mounttest.Must(s.T, err)
 	}
 	fleetHistory = histories

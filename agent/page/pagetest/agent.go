@@ -61,7 +61,7 @@ func MountWith(t testing.TB, path string, more Fields, integrations ...Fields) e
 		t.Fatal(err)
 	}
 
-	report, err := estate.ReadReport(path, data)
+	report, err := estate.ParseReportPage(path, data)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -80,9 +80,9 @@ func (c Coding) Encode(r io.Reader) io.Reader {
 	return f
 }
 
-// Verify returns a reader that yields the bytes of r unchanged and checks that they decompress. If they are corrupt, the reader fails
+// VerifyingReader returns a reader that yields the bytes of r unchanged and checks that they decompress. If they are corrupt, the reader fails
 // before the last byte, so that the receiver never gets a complete body.
-func (c Coding) Verify(r io.Reader) io.Reader {
+func (c Coding) VerifyingReader(r io.Reader) io.Reader {
 	if c == "" {
 		return r
 	}

@@ -30,19 +30,19 @@ func Splice(r io.Reader, edits []Edit) io.Reader {
 	var parts []io.Reader
 	at := 0
 	for _, e := range edits {
-		parts = append(parts, io.LimitReader(r, int64(e.From-at)), skipReader{r, int64(e.To - e.From)}, strings.NewReader(e.Text.Reveal()))
+		parts = append(parts, io.LimitReader(r, int64(e.From-at)), discardingReader{r, int64(e.To - e.From)}, strings.NewReader(e.Text.Reveal()))
 		at = e.To
 	}
 	return io.MultiReader(append(parts, r)...)
 }
 
-// A skipReader skips n bytes of r and returns no data.
-type skipReader struct {
+// A discardingReader skips n bytes of r and returns no data.
+type discardingReader struct {
 	r io.Reader
 	n int64
 }
 
-func (d skipReader) Read([]byte) (int, error) {
+func (d discardingReader) Read([]byte) (int, error) {
 	_, err := io.CopyN(io.Discard, d.r, d.n)
 	return 0, cmp.Or(err, io.EOF)
 }

@@ -57,8 +57,8 @@ const maxFieldStart = 4 << 10
 
 // A FormScanner searches a URL-encoded or multipart form for the password of a login. It reads the form piece by piece, in constant memory.
 type FormScanner struct {
-	// MayHoldFiles reports whether the form is addressed to a service that stores files and is not known to read a login from the form.
-	MayHoldFiles bool
+	// ServiceMayStoreFiles reports whether the form is addressed to a service that stores files and is not known to read a login from the form.
+	ServiceMayStoreFiles bool
 
 	passwordNames     []string
 	boundary          []byte // nil if the form is URL-encoded
@@ -71,13 +71,13 @@ type FormScanner struct {
 // NewFormScanner returns a FormScanner for a request body, or nil if the service does not read a login from such a body.
 func NewFormScanner(s NormalizedPath, header http.Header) *FormScanner {
 	contentType := header.Get("Content-Type")
-	f := &FormScanner{passwordNames: s.passwordNames(), MayHoldFiles: !s.isPublisher() && !s.isAnalytics()}
+	f := &FormScanner{passwordNames: s.passwordNames(), ServiceMayStoreFiles: !s.isPublisher() && !s.isAnalytics()}
 	switch media := MediaType(contentType); {
 	case f.passwordNames == nil, s.transfersFiles() && !s.isContentService():
 		return nil
 	case media == "multipart/form-data":
 		f.boundary = []byte("--" + parameter(contentType, "boundary"))
-	case media != "application/x-www-form-urlencoded" && (f.MayHoldFiles || s.isREST() || strings.HasPrefix(media, "multipart/")):
+	case media != "application/x-www-form-urlencoded" && (f.ServiceMayStoreFiles || s.isREST() || strings.HasPrefix(media, "multipart/")):
 		return nil
 	}
 

@@ -64,7 +64,7 @@ func (t *jsonTokenizer) write(p []byte, last bool) error {
 	handled := 0 // p[:handled] has been written or held back
 	for i := 0; i < len(p); i++ {
 		if t.state == betweenStrings {
-			t.punctuation(p[i])
+			t.trackStructure(p[i])
 			if t.state == inLink { // p[i] is its opening quote
 				t.out.Write(p[handled : i+1])
 				handled = i + 1
@@ -124,9 +124,9 @@ func (t *jsonTokenizer) flushPendingString() {
 	t.pending = t.pending[:0]
 }
 
-// punctuation follows the structure of the document through one byte outside strings. At an opening quote it sets t.state to the kind
+// trackStructure follows the structure of the document through one byte outside strings. At an opening quote it sets t.state to the kind
 // of the string. Containers beyond maxDepth are only counted.
-func (t *jsonTokenizer) punctuation(c byte) {
+func (t *jsonTokenizer) trackStructure(c byte) {
 	depth := len(t.stack)
 	tracked := depth > 0 && t.excessDepth == 0
 	switch c {

@@ -89,7 +89,7 @@ func TestVerifyWithholdsTheEndOfADamagedStream(t *testing.T) {
 	for _, coding := range []message.Coding{"gzip", "deflate", "br", "zstd"} {
 		packed, _ := io.ReadAll(coding.Encode(strings.NewReader(strings.Repeat("journal ", 500))))
 		for n := 1; n <= len(packed); n++ {
-			got, err := io.ReadAll(coding.Verify(bytes.NewReader(packed[:n])))
+			got, err := io.ReadAll(coding.VerifyingReader(bytes.NewReader(packed[:n])))
 			if whole := n == len(packed); (err == nil) != whole || bytes.Equal(got, packed[:n]) != whole {
 				t.Errorf("%s: %d of %d bytes: %d passed, %v", coding, n, len(packed), len(got), err)
 			}

@@ -30,8 +30,8 @@ func parameter(contentType, name string) string {
 	return ""
 }
 
-// A mimePart locates the SOAP envelope in a request body. It covers one MIME part, or the entire body if that is not multipart.
-type mimePart struct {
+// A soapEnvelopePart locates the SOAP envelope in a request body. It covers one MIME part, or the entire body if that is not multipart.
+type soapEnvelopePart struct {
 	offset, size         int
 	isComplete           bool
 	charset              string
@@ -42,7 +42,7 @@ var contentLength = regexp.MustCompile(`(?im)^content-length:[ \t]*(\d+)`)
 
 // rootPart returns the MIME part that holds the SOAP envelope: the part named by the "start" parameter of contentType, or else the first
 // part. It returns io.ErrUnexpectedEOF if head ends before that part.
-func rootPart(head []byte, contentType string) (mimePart, error) {
+func rootPart(head []byte, contentType string) (soapEnvelopePart, error) {
 	lines := &lineReader{text: head}
 	parts := multipart.NewReader(lines, parameter(contentType, "boundary"))
 	start := contentID(parameter(contentType, "start"))
@@ -50,20 +50,20 @@ func rootPart(head []byte, contentType string) (mimePart, error) {
 		p, err := parts.NextRawPart()
 		switch {
 		case err != nil && lines.offset == len(head):
-			return mimePart{}, io.ErrUnexpectedEOF
+			return soapEnvelopePart{}, io.ErrUnexpectedEOF
 		case err != nil:
-			return mimePart{}, errors.New("its MIME parts are malformed, or none is the root")
+			return soapEnvelopePart{}, errors.New("its MIME parts are malformed, or none is the root")
 		case start != "" && start != contentID(p.Header.Get("Content-ID")):
 			continue
 		}
 
 		if !slices.Contains([]string{"", "binary", "8bit", "7bit"}, strings.ToLower(p.Header.Get("Content-Transfer-Encoding"))) {
-			return mimePart{}, errors.New("its root part has a Content-Transfer-Encoding other than binary or 8bit")
+			return soapEnvelopePart{}, errors.New("its root part has a Content-Transfer-Encoding other than binary or 8bit")
 		}
 
 		// Record where the value of the part's Content-Length lies, so that it can be edited. Earlier parts may have that header too, so
 		// take the last match before this part's content.
-		root := mimePart{offset: lines.offset, charset: parameter(p.Header.Get("Content-Type"), "charset")}
+		root := soapEnvelopePart{offset: lines.offset, charset: parameter(p.Header.Get("Content-Type"), "charset")}
 		if p.Header.Get("Content-Length") != "" {
 			for _, found := range contentLength.FindAllSubmatchIndex(head[:root.offset], -1) {
 				root.contentLengthOffsets = found[2:] // the offsets of the submatch

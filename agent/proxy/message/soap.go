@@ -41,7 +41,7 @@ type SOAP struct {
 	// OpensSession and EndsSession report whether the operation returns the ID of a new session, or logs off.
 	OpensSession, EndsSession bool
 
-	root    mimePart
+	root    soapEnvelopePart
 	charset encoding.Encoding
 	slots   []replacementSlot
 }
@@ -134,7 +134,7 @@ func (in *soapInspector) result() *SOAP {
 
 // findAndInspectEnvelope finds the envelope in the beginning of a body, and inspects it.
 func (in *soapInspector) findAndInspectEnvelope(contentType string, head []byte, whole bool) (err error) {
-	in.root = mimePart{size: len(head), isComplete: whole, charset: parameter(contentType, "charset")}
+	in.root = soapEnvelopePart{size: len(head), isComplete: whole, charset: parameter(contentType, "charset")}
 	if strings.HasPrefix(MediaType(contentType), "multipart/") {
 		if in.root, err = rootPart(head, contentType); err != nil {
 			return err

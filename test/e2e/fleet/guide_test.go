@@ -242,7 +242,7 @@ func TestGuide(t *testing.T) {
 		if !row.AutoRotate {
 			t.Fatalf("%s: AutoRotate = false, want true", row.Name)
 		}
-		if !row.Invalidated {
+		if !row.PasswordInvalidated {
 			t.Fatalf("%s: Invalidated = false, want true", row.Name)
 		}
 		if once := row.Rotations == 1; once != u.due {

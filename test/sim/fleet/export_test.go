@@ -49,7 +49,7 @@ func exportOf(m *mounttest.Mount, from, to time.Time) (result exported) {
 	m.T.Helper()
 	text, err := json.Marshal(m.Read("report"))
 	mounttest.Must(m.T, err)
-	report, err := estate.ReadReport("m", text)
+	report, err := estate.ParseReportPage("m", text)
 	mounttest.Must(m.T, err)
 	x := export.Exporter{
 		Engine: mountReader{m}, Mounts: []estate.Mount{estate.Mount{Path: "m"}.WithReport(report)}, Period: export.Period{From: from, To: to},
