@@ -81,8 +81,8 @@ func (s Snapshot) directoryDateFitsPassword() bool {
 		!observation.ObservedAt.Before(s.Integration.CredentialStoredAt)
 }
 
-// refusedAfterOutsideChange reports whether someone else seems to have changed the password: Oracle refuses the stored password, and the directory shows
-// a password change after the stored password was last valid.
+// refusedAfterOutsideChange reports whether someone else seems to have changed the password: Oracle refuses the stored password, and the
+// directory shows a password change after the stored password was last valid.
 func (s Snapshot) refusedAfterOutsideChange() bool {
 	status, _, found := s.UserStatus()
 	r := s.EffectiveRecord()

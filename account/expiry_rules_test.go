@@ -54,7 +54,12 @@ func TestExpiryAndLockRules(t *testing.T) {
 			}
 
 			got := s.ExpiryAndLockRules()
-			want := account.ExpiryAndLockRules{MaxAge: *days(tt.age), ExpiryWarningPeriod: *days(tt.warning), LockAfter: tt.lockAfter, MaxAgeFromDirectory: tt.byDirectory}
+			want := account.ExpiryAndLockRules{
+				MaxAge:              *days(tt.age),
+				ExpiryWarningPeriod: *days(tt.warning),
+				LockAfter:           tt.lockAfter,
+				MaxAgeFromDirectory: tt.byDirectory,
+			}
 			if diff := cmp.Diff(want, got, cmpopts.IgnoreFields(account.ExpiryAndLockRules{}, "MaxAgeUnenforced")); diff != "" {
 				t.Errorf("%s, stale %v: rules (-want +got):\n%s", name, stale, diff)
 			}

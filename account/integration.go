@@ -25,7 +25,7 @@ type Integration struct {
 	NoPassword    bool              // the integration uses only tokens
 	Client        *ClientSecretInfo // nil unless the integration requests tokens with a client secret
 	PasswordSetAt time.Time         // when the password was set in Oracle, as stated by an operator or assumed
-	AgeAssumed    bool              // nobody stated PasswordSet, so the password may be older
+	AgeAssumed    bool              // nobody stated PasswordSetAt, so the password may be older
 	// Directory is the name of the user's directory, or empty. DirectoryID is the ID of the entry that has this name now.
 	Directory, DirectoryID string
 	DirectoryAllowlistErr  error // why the directory's settings no longer allow this integration or its user, or nil

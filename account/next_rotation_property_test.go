@@ -288,7 +288,8 @@ func TestRotationsSpreadEvenly(t *testing.T) {
 		for _, form := range []string{"int-%d", "%05d", "INT_%04X", "gl-%d-prod"} {
 			var counts [parts]int
 			for _, name := range names(form, n) {
-				next := rotatingEvery(period).NextRotation(account.NextRotationInput{EntryName: name, PasswordCurrentSince: accounttest.Start}, accounttest.Start)
+				next := rotatingEvery(period).NextRotation(
+					account.NextRotationInput{EntryName: name, PasswordCurrentSince: accounttest.Start}, accounttest.Start)
 				counts[int64(accounttest.Start.Add(period).Sub(next))/(int64(period)/10/parts+1)]++
 			}
 

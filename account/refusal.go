@@ -13,7 +13,7 @@ type Refusal struct {
 	// StoredPasswordRefused is set if Oracle refused the stored password and has not accepted it since. status/ and creds/ both show it.
 	StoredPasswordRefused bool
 	// Charged is set while the ledger holds a refused login with the stored password. After an unlock or a reset of Oracle's count, the
-	// ledger may hold none although Refused is set, and the password is then worth another login.
+	// ledger may hold none although StoredPasswordRefused is set, and the password is then worth another login.
 	Charged                       bool
 	firstRefusedAt, lastRefusedAt time.Time         // the times of the first and last charges that refused the stored password
 	firstReportedBy               *lockout.Reporter // the first application that reported a refusal, or nil if the engine has seen one itself
@@ -39,7 +39,8 @@ func (s Snapshot) Refusal() Refusal {
 	return r
 }
 
-// refusalFromCharges returns what the ledger's charges show about refusals of the stored password. It does not set Refused.
+// refusalFromCharges returns what the ledger's charges show about refusals of the stored password. It does not set
+// StoredPasswordRefused.
 func (s Snapshot) refusalFromCharges() Refusal {
 	var r Refusal
 	byEngine := false

@@ -66,8 +66,8 @@ func (s Snapshot) LostBySwap(standby []oracle.Finding) []oracle.Finding {
 	return slices.DeleteFunc(slices.Clone(standby), func(f oracle.Finding) bool { return !isStandbyResultWorse(f.Result, current[f.Module]) })
 }
 
-// isStandbyResultWorse reports whether the standby's result for a module is worse than the current account's. A module for which the current account
-// has no result, or an error, is assumed to have rows.
+// isStandbyResultWorse reports whether the standby's result for a module is worse than the current account's. A module for which the current
+// account has no result, or an error, is assumed to have rows.
 func isStandbyResultWorse(standby, current oracle.ModuleResult) bool {
 	if current == oracle.NoPrivilege || current == oracle.Missing {
 		return false

@@ -180,5 +180,6 @@ func excludedByDirectoryText(s account.Snapshot) string {
 	if !found {
 		return ""
 	}
-	return fmt.Sprintf("The engine does not query the directory %s for %s, and cannot set that user's password: %v.", i.Directory, i.Username, i.DirectoryAllowlistErr)
+	return fmt.Sprintf("The engine does not query the directory %s for %s, and cannot set that user's password: %v.",
+		i.Directory, i.Username, i.DirectoryAllowlistErr)
 }
