@@ -192,7 +192,7 @@ func parseReaderReport(req request) rotation.FailedLoginReport {
 		report.ReaderTestLoginRefused = true
 	case "accepted":
 		report.LoginAcceptedAgain = true
-	case "inconclusive": // Oracle's responses may hide a refusal, so leave Unanswered false to get the password checked
+	case "inconclusive": // Oracle's responses may hide a refusal, so leave NoLoginAnswered false to get the password checked
 	default:
 		report.NoLoginAnswered = refused == 0
 	}

@@ -70,7 +70,8 @@ type MountComponents struct {
 	Sweeper *sweep.Sweeper
 }
 
-// NewMountComponents returns a MountComponents that is idle until its Engine is started. If client or jitter is nil, it uses a real client or random jitter.
+// NewMountComponents returns a MountComponents that is idle until its Engine is started. If client or jitter is nil, it uses a real client
+// or random jitter.
 func NewMountComponents(vault Vault, storage logical.Storage, client Oracle, jitter func() float64) MountComponents {
 	e := &Engine{vault: vault, jobs: jobs.NewGroup(), closeOracleClient: func() {}, directoriesChanged: make(chan struct{}, 1)}
 	if jitter == nil {

@@ -188,7 +188,9 @@ func (e *Engine) resetToUnknownPassword(ctx context.Context, name, username stri
 }
 
 // setAndVerifyRandomPassword sets a random password through the directory and logs in with it. It returns the failure for the audit record too.
-func (e *Engine) setAndVerifyRandomPassword(ctx context.Context, name string, target account.PasswordResetTarget) (account.PasswordResetReport, account.RotationFailure, error) {
+func (e *Engine) setAndVerifyRandomPassword(
+	ctx context.Context, name string, target account.PasswordResetTarget,
+) (account.PasswordResetReport, account.RotationFailure, error) {
 	cred, err := e.store.LoadCredential(ctx, account.PasswordOwner{Kind: account.OwnerIntegration, Name: name})
 	if err != nil {
 		return account.PasswordResetReport{}, account.NoFailure, err

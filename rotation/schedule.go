@@ -131,8 +131,8 @@ func (e *Engine) TimesOf(name string, now time.Time) (sweep.JobSchedule, bool) {
 	return sweep.JobSchedule{Host: snapshot.Integration.ServerURL, DueAt: due, StatusChangeAt: wake, NextCheckSlotAt: snapshot.NextCheckSlot(now)}, true
 }
 
-// isCheckingOrRotating reports whether the integration is being checked or rotated. Callers then postpone storing its state, so that temporary states stay
-// out of the event history.
+// isCheckingOrRotating reports whether the integration is being checked or rotated. Callers then postpone storing its state, so that
+// temporary states stay out of the event history.
 func (e *Engine) isCheckingOrRotating(name string) bool {
 	return e.runningChecks.has(name) || e.rotator.Running(account.PasswordOwner{Kind: account.OwnerIntegration, Name: name})
 }

@@ -179,7 +179,7 @@ type TokenSurveyor interface {
 
 var errPasswordGoesFirst = errors.New("no token is tested before the password")
 
-// A tokenLoginParams says who sends a token to the pod, for which probes, and how long the pod may take.
+// tokenLoginParams say who sends a token to the pod, for which probes, and how long the pod may take.
 type tokenLoginParams struct {
 	by                  lockout.Initiator
 	probes              []oracle.ModuleProbes

@@ -168,8 +168,8 @@ func mustEnforceSignerPod(old, next store.IntegrationEntry) bool {
 	return slices.ContainsFunc(next.Logins(), func(l store.LoginWithFieldNames) bool { return store.AddsSignedUser(old, next, l.Username) })
 }
 
-// bindSignerAndDirectoryPods makes an integration's signer and directory store which pods they serve, unless they have done so. They derive those pods from
-// their integrations, so a write or deletion of one could otherwise change the result.
+// bindSignerAndDirectoryPods makes an integration's signer and directory store which pods they serve, unless they have done so. They derive
+// those pods from their integrations, so a write or deletion of one could otherwise change the result.
 func (w *Writer) bindSignerAndDirectoryPods(ctx context.Context, entry store.IntegrationEntry) error {
 	return cmp.Or(w.tokens.BindSignerPod(ctx, entry.Signer), w.store.BindDirectoryPods(ctx, entry.Directory))
 }

@@ -24,7 +24,8 @@ func errInvalidUsername(field string) error {
 		"at most %d characters, and no colon, line break or surrounding space", field, maxUsername)
 }
 
-// applyUsernameAndPassword applies username and password. Only new values are searched for invisible characters, so that stored entries keep working.
+// applyUsernameAndPassword applies username and password. Only new values are searched for invisible characters, so that stored entries
+// keep working.
 func (d *integrationDraft) applyUsernameAndPassword() error {
 	e := &d.Entry
 	d.patch.Username.Apply(&e.Username, "")

@@ -159,8 +159,9 @@ func (s *Store) ageOfIncomingPassword(ctx context.Context, name string, old *Int
 	return s.passwordAgeWhenRemoved(ctx, p, old.Audit)
 }
 
-// RecallPasswordAuditAge returns the audit age of a password that a write adds to the named integration, or zero if Vault has never held it. It needs
-// old, the stored entry, because after a crash the audit events in that entry may be the only record of the password's earlier removal.
+// RecallPasswordAuditAge returns the audit age of a password that a write adds to the named integration, or zero if Vault has never held
+// it. It needs old, the stored entry, because after a crash the audit events in that entry may be the only record of the password's earlier
+// removal.
 func (s *Store) RecallPasswordAuditAge(ctx context.Context, name string, old IntegrationEntry, p PasswordsEntry) (account.AuditAge, error) {
 	// The search computes a fingerprint, which would create the fingerprint key. The write may still be refused, and must not create it.
 	if found, err := s.HasFingerprintKey(ctx); !found {

@@ -131,7 +131,7 @@ type hourOfReads struct {
 	readers map[string]bool
 }
 
-// A SecretReadStats summarizes the reads of an integration's password or client secret.
+// SecretReadStats summarizes the reads of an integration's password or client secret.
 type SecretReadStats struct {
 	LastRead   time.Time
 	Reads24h   int64

@@ -85,7 +85,8 @@ func (k cachedToken) isReusable(atLeast time.Duration) bool {
 	return left > 0 && (enough || justRequested)
 }
 
-// getOrCreateBounded returns the value for key, adding a zero value if there is none. If the map is full, getOrCreateBounded empties it before adding.
+// getOrCreateBounded returns the value for key, adding a zero value if there is none. If the map is full, getOrCreateBounded empties it
+// before adding.
 func getOrCreateBounded[K comparable, V any](m *map[K]*V, key K) *V {
 	value, found := (*m)[key]
 	if !found {

@@ -219,8 +219,8 @@ func (m *Manager) tokenRequest(ctx context.Context, s store.SignerEntry, key sto
 	return func() (oracle.UserToken, oracle.TokenRefusal, oracle.Answer) { return m.oracle.UserToken(ctx, request) }
 }
 
-// VerifyAndPromoteFirstKey requests a token for the integration's user, to confirm that the identity domain trusts a new signer's key. A signer that
-// allows only wildcard user names needs this, because it knows no real user until an integration supplies a name.
+// VerifyAndPromoteFirstKey requests a token for the integration's user, to confirm that the identity domain trusts a new signer's key. A
+// signer that allows only wildcard user names needs this, because it knows no real user until an integration supplies a name.
 func (m *Manager) VerifyAndPromoteFirstKey(ctx context.Context, entry store.IntegrationEntry) error {
 	signer, _ := m.cache.Signer(entry.Signer)
 	// A user that the signer may not serve is no error here, because TokenForCheck reports that later.

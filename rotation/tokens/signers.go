@@ -124,8 +124,9 @@ func (m *Manager) TryBindSignerPod(ctx context.Context, name string) {
 	}
 }
 
-// UpdateSignerPodURL sets a signer's FirstAcceptingPodURL to the pod's new URL, once none of the signer's integrations uses the old URL. A failure is only
-// logged, because the signer may serve the new URL anyway: a move requires its allowed_server_hosts to list the exact new host.
+// UpdateSignerPodURL sets a signer's FirstAcceptingPodURL to the pod's new URL, once none of the signer's integrations uses the old URL. A
+// failure is only logged, because the signer may serve the new URL anyway: a move requires its allowed_server_hosts to list the exact new
+// host.
 func (m *Manager) UpdateSignerPodURL(ctx context.Context, name string, move store.MoveApproval) {
 	notMoved := func(e store.IntegrationEntry) bool { return e.Signer == name && e.ServerURL == move.From }
 	if signer, _ := m.cache.Signer(name); signer.Signer.FirstAcceptingPodURL != move.From || len(m.cache.NamesWith(notMoved)) > 0 {
