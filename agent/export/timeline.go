@@ -9,7 +9,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// An integrationAuditTimeline tracks the users and passwords of one integration, from its creation to its deletion, while its audit events are replayed.
+// An integrationAuditTimeline tracks the users and passwords of one integration, from its creation to its deletion, while its audit
+// events are replayed.
 type integrationAuditTimeline struct {
 	name             string
 	created, deleted time.Time

@@ -70,7 +70,7 @@ func (r Result) withWarnings(warnings ...string) Result {
 	return r
 }
 
-// throttledIf returns r with its throttled flag set as given. The flag means that Oracle's rate limit caused the result, and makes the runner
+// throttledIf returns r with throttledByOracle set as given. The flag means that Oracle's rate limit caused the result, and makes the runner
 // retry the task.
 func (r Result) throttledIf(throttled bool) Result {
 	r.throttledByOracle = throttled
