@@ -123,7 +123,8 @@ func (s Symptom) SharesCauseBegunAt(previous time.Time) bool {
 // A Cause lists at least MinProblemsPerCause problems that one fault of their pod explains, the earliest first.
 type Cause []Symptom
 
-// CausesByIntegration maps the mount and name of an integration to the Cause that it shares with other integrations. It omits those that share none.
+// CausesByIntegration maps the mount and name of an integration to the Cause that it shares with other integrations. It omits those
+// that share none.
 type CausesByIntegration map[[2]string]Cause
 
 // Of returns the cause of an integration, or nil.

@@ -13,7 +13,10 @@ func TestQuietHoursUseLocalTime(t *testing.T) {
 	night := config.QuietHours{From: 22 * 60, To: 7 * 60, TimeZone: "Europe/Berlin"}
 	small := config.QuietHours{From: 2 * 60, To: 3 * 60, TimeZone: "Europe/Berlin"} // the hour that daylight saving time skips or repeats
 
-	weekend := config.QuietHours{From: 0, To: 24 * 60, TimeZone: "America/New_York", Days: []config.Weekday{config.Weekday(time.Saturday), config.Weekday(time.Sunday)}}
+	weekend := config.QuietHours{
+		From: 0, To: 24 * 60, TimeZone: "America/New_York",
+		Days: []config.Weekday{config.Weekday(time.Saturday), config.Weekday(time.Sunday)},
+	}
 	friday := config.QuietHours{From: 20 * 60, To: 8 * 60, TimeZone: "UTC", Days: []config.Weekday{config.Weekday(time.Friday)}}
 	for name, row := range map[string]struct {
 		hours config.QuietHours

@@ -35,8 +35,8 @@ func (f receiverFailure) afterFailedDelivery(err error, now time.Time) receiverF
 // 15 minutes.
 const greylistingPeriod = 20 * time.Minute
 
-// afterProbeDeferredByServer returns f with one more probe that a mail server deferred. The fault shows at once, but the receiver is failing only if
-// the deferrals outlast greylisting, or if it was down before.
+// afterProbeDeferredByServer returns f with one more probe that a mail server deferred. The fault shows at once, but the receiver is
+// failing only if the deferrals outlast greylisting, or if it was down before.
 func (f receiverFailure) afterProbeDeferredByServer(err error, now time.Time) receiverFailure {
 	if f.probesDeferredSince.IsZero() {
 		f.probesDeferredSince = now

@@ -57,7 +57,7 @@ type limitedConn struct {
 func (c limitedConn) Read(p []byte) (int, error) { return c.reader.Read(p) }
 
 // deliver sends one message. It returns the recipients for whom the server accepted the message, and the server's replies for the refused
-// recipients. After an error both lists are empty. The error is a *replyError if the server refused a step. If m has no content, deliver
+// recipients. After an error both lists are empty. The error is a *smtpReplyError if the server refused a step. If m has no content, deliver
 // ends the session before DATA, and returns the recipients that the server accepted.
 func (s smtpServer) deliver(ctx context.Context, login smtpCredential, m outgoingMail) (reached []string, refused []*smtpReplyError, err error) {
 	conn, err := s.dial(ctx, "tcp", s.address)
