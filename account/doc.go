@@ -21,7 +21,7 @@
 //	                 in Vault: a static role's rotation fields; an ACL is a "Vault policy"
 //	entry            a stored integration, directory, signer or policy                         store.Reference
 //	owner            the team that answers for an integration; a PasswordOwner is an entry     store.IntegrationEntry.Owner
-//	reader           a Vault identity that read the password, and may report failed logins     lockout.ReaderReport
+//	reader           a Vault identity that read the password, and may report failed logins     store.PasswordReader
 //	                 in Vault: an entity
 //	access           whether applications use a password, tokens or both                       AccessKind
 //	signer           a key that an identity domain trusts to request users' tokens             Signer
@@ -37,7 +37,7 @@
 //	charge           one login in the ledger: pending, refused or unanswered                   lockout.Charge
 //	guard            the rules that decide whether a login may be sent                         lockout.Allow
 //	denial           the guard's reason not to send a login                                    lockout.Denial
-//	initiator        who wants a login: the engine, an operator, or a settling rotation        lockout.Initiator
+//	initiator        who wants a login, such as the engine or an operator                      lockout.Initiator
 //	budget           the charges that the engine, or operators, may cause                      lockout.Limits
 //	refusal          a 401 for the stored password; the manual says that Oracle "rejects" it   Snapshot.Refusal
 //	hold             the time after a refusal in which the engine does not log in              lockout.HoldOf
@@ -47,18 +47,17 @@
 //	observation      the result of a lookup, as the ledger keeps it                            lockout.Observation
 //	previous rules   a domain's password policy as last read, while it is unreadable           lockout.Observation.RulesFromEarlierLookup
 //	revision         a counter that detects concurrent changes and outdated results            RotationState.Revision
-//	                 in Vault: the version for cas in KV
 //	subject          the integration and the revision of its login that a result is about      lockout.Subject
 //
 // Checks and states:
 //
 //	sweep            a run of the checks and rotations that are due                            sweep.Sweeper
-//	                 in Vault: the periodic function of a backend
+//	                 in Vault: the database engine's rotation queue
 //	slot             the time of a scheduled check, before holds and pauses move it            Snapshot.NextCheckSlot
 //	permit           the right of one job to send requests to Oracle                           sweep.Permit
 //	pause            a time without scheduled checks, set by an operator                       Integration.PausedUntil
 //	verification     a login that tests a password, and its result                             Verification
-//	                 in Vault: verify_connection
+//	                 in Vault: what verify_connection asks of a write
 //	survey           the requests of one login, which read a row of each module                oracle.Client.Survey
 //	probe            a REST resource that shows whether a user can read a module               oracle.ModuleProbes
 //	finding          the result of a survey for one module                                     oracle.Finding
@@ -81,14 +80,14 @@
 //	managed          an integration whose applications are known to follow rotations           Snapshot.ApplicationsFollowRotations
 //	method           whether a directory or the user itself sets the password                  RotationMethod
 //	progress         the state of a running rotation                                           RotationProgress
-//	settle           to find out which password is valid after an unfinished rotation          Snapshot.RotationResumesAt
+//	settle           to find out which password is valid after an unfinished rotation          rotation.Rotator.settle
 //	                 in Vault: the replay of a WAL entry
 //	reconcile        to settle by an operator's word on which password is valid                ReconcileAction
 //	abandon          to end a rotation without changing the stored password                    Credential.AfterAbandonedRotation
 //	unused password  one that nobody has read for 35 days, while tokens were read              Snapshot.PasswordUnused
 //	retirement       the removal of the password of an integration whose tokens work           Integration.NoPassword
 //	invalidation     a reset to a password that nobody knows, proved by one login              PasswordResetTarget
-//	                 in Vault: revocation; Vault's "invalidate" is about caches
+//	                 in Vault: unrelated to "invalidate", which is about caches
 //	former user      a user whose password an integration no longer holds                      FormerUser
 //	audit record     the mount's log of changes, rotations, key renewals and roles             AuditEvent
 //	                 in Vault: unrelated to an audit device
@@ -109,6 +108,7 @@
 //	sighting         the ledger's observation                                                  lockout.Ledger.Observation
 //	generation       the ledger's revision                                                     lockout.Ledger.Revision
 //	basis            the revision of an entry's login                                          lockout.Subject.LoginRevision
+//	person           an operator, also in some public codes                                    lockout.ByOperator
 //
 // # Phases of a rotation
 //
@@ -122,17 +122,18 @@
 //	sent       -> unverified   Oracle confirmed the change, but no login has verified the new password; see Credential.AfterUnverifiedChange
 //	sent       -> unresolved   no login can tell which password is valid, so an operator has to name it
 //	unverified -> idle         a later login verified the new password, or Oracle refused it again
+//	unresolved -> idle         an operator named the valid password, or a later login was accepted
 //
 // # Where to make a change
 //
-//	a policy field                    Policy, DefaultPolicy and Validate in policy.go; a row in backend/path_policies.go
+//	a policy field                    Policy, DefaultPolicy and Validate in policy.go, or lockout/limits.go; a row in backend/path_policies.go
 //	a reason                          docs/contributors/recipes.md lists the steps
 //	which of two problems is shown    verdict.go; verdict_rules.go has the conditions of the rules. Add a new problem to
 //	                                  backend/problems_test.go, whose tests try it with the others
 //	a password's date                 PasswordDateInput.Date in password_date.go; rotation/patch/password_date.go has the warnings
 //	a message or an action            package wording
 //	when a login is allowed           package lockout; rotation/attempt.go adds the rules for each kind of attempt, and
-//	                                  hold.go decides on a release, and outage.go on one that spends the last attempt
+//	                                  hold.go in this package decides on a release, and outage.go on one that spends the last attempt
 //	whether the password is refused   Snapshot.Refusal in refusal.go
 //	whether a lock has ended          Ledger.LockEnded in lockout/unlock.go
 //	when a check or rotation is due   schedule.go and next_rotation.go apply the policy; password_due.go and token_due.go add pauses,
@@ -143,7 +144,7 @@
 //	what a success rests on           docs/contributors/design/evidence.md lists the functions
 //	where a directory sets passwords  Directory.CheckAddressAllowed; rotation/store/directory_pods.go stores the addresses
 //	restores and copies               password_ownership.go
-//	what a round of lookups notices   lookup.go; rotation/lookup_schedule.go runs the rounds
+//	what a round of lookups notices   lookup.go; rotation/lookup_round.go runs a round
 //	the ttl of a password             ttl.go
 //	candidates, old passwords         passwords.go and credential.go
 //	token access                      token.go (records), token_due.go (when to check), wording/token.go

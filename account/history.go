@@ -150,7 +150,7 @@ func unrecordedEvents(s Snapshot, now time.Time) eventList {
 
 	advanceReportedState(s, now, func(next ReportedState, at time.Time) { list.add(next, byEngine(next, at)) })
 
-	// A change that time does not explain comes from changed settings or from the ledger. If a reader of the password reported a refused
+	// If the state has changed for another reason than time, the cause is in the settings or the ledger. If a reader reported a refused
 	// login, the event names that reader.
 	current, _ := StateAt(s, now)
 	event := byEngine(current, s.settingsOrLedgerChangedAt(now))

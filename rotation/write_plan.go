@@ -42,7 +42,7 @@ func (p WritePlan) loginCount() (count int) {
 	return count
 }
 
-// A LoginRequirement says what a write does about one password or token.
+// A LoginRequirement says whether a write must verify one password or token with a login.
 type LoginRequirement int
 
 const (
