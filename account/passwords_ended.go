@@ -47,7 +47,7 @@ func (s Snapshot) PasswordLoginsMayHaveEnded(now time.Time) bool {
 // SuspectsPasswordLoginsEnded reports whether password_end_date is near or has passed, and the end of password logins may be why Oracle
 // rejects the user, who may have a signer. If the user's tokens fail as well, a problem with the account is the likelier cause.
 func (s Snapshot) SuspectsPasswordLoginsEnded(now time.Time) bool {
-	if s.NearOrPastPasswordLoginsEnd(now) && s.PasswordLoginsEnded() {
+	if s.NearPasswordLoginsEnd(now) && s.PasswordLoginsEnded() {
 		return true
 	}
 	return (s.Token == nil || s.TokenRecord().LastLoginResult == LoginAccepted) && s.rejectedNearDeadline(now)
@@ -62,7 +62,7 @@ func (s Snapshot) AnyPasswordLikelyRefused(now time.Time) bool {
 // rejectedNearDeadline reports whether password_end_date is near or has passed, Oracle rejects the stored password or that of an unfinished
 // rotation, and nothing points to another cause.
 func (s Snapshot) rejectedNearDeadline(now time.Time) bool {
-	if !s.NearOrPastPasswordLoginsEnd(now) {
+	if !s.NearPasswordLoginsEnd(now) {
 		return false
 	}
 
@@ -110,16 +110,16 @@ func (s Snapshot) PastPasswordLoginsEnd(at time.Time) bool {
 // weeks before production.
 const passwordLoginsEndMargin = 30 * Day
 
-// NearOrPastPasswordLoginsEnd reports whether the end of password logins, announced for the date end, may explain a rejection at the given time.
+// NearPasswordLoginsEnd reports whether the end of password logins, announced for the date end, may explain a rejection at the given time.
 // That is so from end on, and within passwordLoginsEndMargin before it unless the password has expired, which is then the likelier cause.
-func NearOrPastPasswordLoginsEnd(end time.Time, expired bool, at time.Time) bool {
+func NearPasswordLoginsEnd(end time.Time, expired bool, at time.Time) bool {
 	return reached(end, at) || (!end.IsZero() && !expired && !at.Before(end.Add(-passwordLoginsEndMargin)))
 }
 
-// NearOrPastPasswordLoginsEnd reports whether the end of password logins, announced for the mount's password_end_date, may explain a rejection of
+// NearPasswordLoginsEnd reports whether the end of password logins, announced for the mount's password_end_date, may explain a rejection of
 // the stored password at the given time.
-func (s Snapshot) NearOrPastPasswordLoginsEnd(at time.Time) bool {
-	return NearOrPastPasswordLoginsEnd(s.PasswordLoginsEndAt, s.PasswordExpired(at), at)
+func (s Snapshot) NearPasswordLoginsEnd(at time.Time) bool {
+	return NearPasswordLoginsEnd(s.PasswordLoginsEndAt, s.PasswordExpired(at), at)
 }
 
 // otherUserLoginSinceRefusal reports whether another user has logged in to the pod by password since this password was first refused.

@@ -89,7 +89,7 @@ func TestRefusalWithRecordOfEarlierRevision(t *testing.T) {
 			t.Errorf("%s: refused is %t, want %t", name, got, tt.refused)
 		}
 
-		s.Record = s.RecordWithSlotAdvancedIfDue(now)
+		s.Record = s.RecordWithAdvancedSlot(now)
 		if got := s.Refusal().StoredPasswordRefused; got != tt.refused {
 			t.Errorf("%s: after a token check has stored the record, refused is %t, want %t", name, got, tt.refused)
 		}

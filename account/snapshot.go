@@ -79,9 +79,9 @@ func (s Snapshot) EffectiveRecord() Record {
 	return r
 }
 
-// RecordWithSlotAdvancedIfDue returns the record to store after a token check. If a scheduled check was due, the record gets the time of
+// RecordWithAdvancedSlot returns the record to store after a token check. If a scheduled check was due, the record gets the time of
 // the next check.
-func (s Snapshot) RecordWithSlotAdvancedIfDue(now time.Time) Record {
+func (s Snapshot) RecordWithAdvancedSlot(now time.Time) Record {
 	r := s.storedRecordForSubject()
 	if !s.NextCheckSlot(now).After(now) {
 		r = r.withNextCheckSlot(s, now)

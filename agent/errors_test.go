@@ -125,7 +125,7 @@ func TestReportIsReadWhenSweepIsDenied(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		m := newMount("a")
-		m.backlog.Due = 1
+		m.backlog.DueCount = 1
 		m.sweep = &engine.Fault{Kind: engine.Denied, Text: "Vault denies sweep: install the policy."}
 
 		s := run(t, map[string]*mount{"m": m})

@@ -78,7 +78,7 @@ func readReportAndSweepIfDue(ctx context.Context, conn Engine, t pollTarget) pol
 	}
 
 	backlog := pages[len(pages)-1].Sweep
-	if backlog.Due == 0 {
+	if backlog.DueCount == 0 {
 		return pollResult{pages: pages, noWorkDue: true}
 	}
 

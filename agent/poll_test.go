@@ -14,7 +14,7 @@ import (
 func TestPollRequestsSweepOnlyForDueWork(t *testing.T) {
 	t.Parallel()
 	type outcome struct{ Reads, Sweeps, Lag int }
-	late := estate.Sweep{Due: 1, LagSeconds: 3600}
+	late := estate.Sweep{DueCount: 1, LagSeconds: 3600}
 	for name, tc := range map[string]struct {
 		backlog estate.Sweep
 		stuck   bool
@@ -22,7 +22,7 @@ func TestPollRequestsSweepOnlyForDueWork(t *testing.T) {
 		want    outcome
 	}{
 		"idle":                   {want: outcome{Reads: 1}},
-		"due":                    {backlog: estate.Sweep{Due: 1, LagSeconds: 20}, want: outcome{Reads: 1, Sweeps: 1, Lag: 20}},
+		"due":                    {backlog: estate.Sweep{DueCount: 1, LagSeconds: 20}, want: outcome{Reads: 1, Sweeps: 1, Lag: 20}},
 		"late until the sweep":   {backlog: late, want: outcome{Reads: 2, Sweeps: 1}},
 		"late despite the sweep": {backlog: late, stuck: true, want: outcome{Reads: 2, Sweeps: 1, Lag: 3600}},
 		"late without a sweep":   {backlog: late, sweep: errSealed, want: outcome{Reads: 1, Sweeps: 1, Lag: 3600}},
@@ -55,7 +55,7 @@ func TestIdlePollDoesNotLogThatSweepsWorkAgain(t *testing.T) {
 
 		var shown []string
 		for _, due := range []int{1, 0, 1, 0} {
-			s.vault.change(func() { m.backlog.Due = due })
+			s.vault.change(func() { m.backlog.DueCount = due })
 			s.advance(2 * time.Minute)
 			shown = append(shown, s.mount(t, "m").SweepStartFault)
 		}

@@ -65,7 +65,7 @@ func TestSlowPollDoesNotOverlapNextPoll(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		m := newMount(numberedNames(1200)...)
-		m.backlog.Due = 1
+		m.backlog.DueCount = 1
 		m.slow = 40 * time.Second // four requests
 		s := run(t, map[string]*mount{"m": m})
 		s.advance(159 * time.Second)

@@ -63,7 +63,7 @@ func (b *backend) syncRotationManager(ctx context.Context, req request) *logical
 		return nil
 	}
 
-	registers, err := b.syncRotationJob(ctx, req.MountPoint, req.name)
+	registers, err := b.syncPolicyRotationJob(ctx, req.MountPoint, req.name)
 	warning := classifyManagerError(err).warning(registers, err)
 	if warning == "" {
 		return nil
@@ -73,9 +73,9 @@ func (b *backend) syncRotationManager(ctx context.Context, req request) *logical
 	return withWarnings(nil, []string{warning})
 }
 
-// syncRotationJob registers a policy's schedule with Vault's rotation manager, or deregisters it if the policy has no active schedule. Calls for
+// syncPolicyRotationJob registers a policy's schedule with Vault's rotation manager, or deregisters it if the policy has no active schedule. Calls for
 // one policy run one at a time and reread the policy, so the latest schedule wins after concurrent writes.
-func (b *backend) syncRotationJob(ctx context.Context, mountPoint, name string) (registers bool, err error) {
+func (b *backend) syncPolicyRotationJob(ctx context.Context, mountPoint, name string) (registers bool, err error) {
 	registers = true
 	err = b.engine.RunSerializedWithPolicy(ctx, managerLockPrefix+name, name, func(p account.Policy) error {
 		if job := rotationJobOf(mountPoint, name, p); job != nil {

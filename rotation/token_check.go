@@ -306,7 +306,7 @@ func (c *tokenChecker) saveTokenRecord(ctx context.Context, name string, of lock
 		access := *before.Token
 		access.Record = change.Decide(before)
 		after.Token = &access
-		after.Record = before.RecordWithSlotAdvancedIfDue(change.At)
+		after.Record = before.RecordWithAdvancedSlot(change.At)
 		after.Record.ReportedState = account.StateAfter(before, after, change.At)
 		return tx.PutRecords(ctx, before, after, change)
 	})

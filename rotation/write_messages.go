@@ -84,7 +84,7 @@ func errRejected(verification account.Verification, s account.Snapshot) error {
 	case lags:
 		cause = wording.Paragraph(quote, "After a recent unlock, it may reject the right password until "+clock.Stamp(until)+".")
 		step = "If the password is right, store it with verify_connection=false, which spares the account: " + risk
-	case s.NearOrPastPasswordLoginsEnd(now) && !ledger.ShowsProblem():
+	case s.NearPasswordLoginsEnd(now) && !ledger.ShowsProblem():
 		ended := wording.DeadlineAdvice
 		if s.Token != nil {
 			ended = "Oracle may also have ended password logins."

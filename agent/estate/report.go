@@ -31,7 +31,7 @@ type Sweep struct {
 	Started    *time.Time `json:"last_started_time,omitempty"`
 	Finished   *time.Time `json:"last_finished_time,omitempty"`
 	LagSeconds int        `json:"lag_seconds"` // how long the oldest overdue task has waited, in seconds
-	Due        int        `json:"due"`
+	DueCount   int        `json:"due"`
 }
 
 // ParseReportPage parses the data of a response from a mount's report path.

@@ -155,7 +155,7 @@ func TestReadReport(t *testing.T) {
 	rest := estate.ReportPage{
 		Generated: *at("2026-11-23T08:00:00Z"), Revision: "4FQZ7K2M-17", Full: true, EngineVersion: "v1.2.3", Deleted: []string{"gone"},
 		Counts:                   map[account.State]int{account.StateOK: 1, account.StateLocked: 1},
-		Sweep:                    estate.Sweep{Started: at("2026-11-23T07:59:30Z"), LagSeconds: 120, Due: 2},
+		Sweep:                    estate.Sweep{Started: at("2026-11-23T07:59:30Z"), LagSeconds: 120, DueCount: 2},
 		IntegrationCountByAccess: map[account.AccessKind]int{account.AccessPassword: 1, account.AccessBoth: 1, account.AccessToken: 0},
 		PasswordLoginDeadline:    at("2027-03-31T00:00:00Z"),
 	}

@@ -92,7 +92,7 @@ func (r Rotator) RecoverAfterPodRefresh(ctx context.Context, s estate.Status, dr
 
 	switch {
 	case result.Outcome == Failed:
-		return r.explainFailure(ctx, s, result).warnOfOldPasswords(settings.usernames())
+		return r.withRepairAdvice(ctx, s, result).warnOfOldPasswords(settings.usernames())
 	case !result.Outcome.Succeeded():
 		return result.warnOfOldPasswords(settings.usernames())
 	case s.Token != nil:
@@ -159,9 +159,9 @@ func (r Rotator) directoryAdvice(ctx context.Context, s estate.Status) (advice, 
 		shell.WithSecret("New password", shell.Mount(s.Mount).Write(path+"/reconcile", "action=adopt", "password=-"))
 }
 
-// explainFailure replaces the result of a failed rotation with repair advice if the directory cannot log in or the user no longer exists.
+// withRepairAdvice replaces the result of a failed rotation with repair advice if the directory cannot log in or the user no longer exists.
 // Both are likely after the pod was overwritten with a copy of another pod.
-func (r Rotator) explainFailure(ctx context.Context, s estate.Status, result Result) Result {
+func (r Rotator) withRepairAdvice(ctx context.Context, s estate.Status, result Result) Result {
 	if advice, command := r.directoryAdvice(ctx, s); advice != "" {
 		return Resultf(Skipped, "its directory cannot log in").withWarnings(advice).WithDefaultRepairCommand(command)
 	}

@@ -221,20 +221,20 @@ func loginForOtherSiteError(where string) error {
 // given and the export has logins of other sites. It then skips each login without an address, which may belong to any site. If the mount
 // allows every host, it also skips each login whose address is not recognized as a pod, because the engine would send the password there.
 func (o Options) skipPossibleNonPodLogins(users []User) {
-	isOther := func(u User) bool { return u.otherSite || u.addressMayNotBePod }
+	isOther := func(u User) bool { return u.forUnrelatedSite || u.addressMayNotBePod }
 	if o.defaultURL() == "" || !slices.ContainsFunc(users, isOther) {
 		return
 	}
 
 	for i := range users {
 		switch u := &users[i]; {
-		case u.otherSite, u.valuesByField == nil:
+		case u.forUnrelatedSite, u.valuesByField == nil:
 		case !u.recordHasAddress:
-			u.otherSite = true
+			u.forUnrelatedSite = true
 			u.Err = skipf("has no address, and the export has logins of other sites, so the password was not sent: " +
 				"if this is a user of the pod, fill in its address")
 		case u.addressMayNotBePod && slices.Contains(o.AllowedHosts, "*"):
-			u.otherSite = true
+			u.forUnrelatedSite = true
 			u.Err = loginForOtherSiteError(u.locationsByField[fieldURL])
 		}
 	}

@@ -60,7 +60,7 @@ func markContradictions(users []User) {
 	// Collect each user name and password that a row gives. Skip logins of other websites, whose passwords are unrelated to Oracle's.
 	byUsername := map[string][]mentionAt{}
 	for _, u := range users {
-		if u.otherSite {
+		if u.forUnrelatedSite {
 			continue
 		}
 		for _, m := range u.sourceLogins {

@@ -44,7 +44,7 @@ func (s *sheet) readUser(o Options, where string, cells []string) User {
 	u.Warnings = append(u.Warnings, warnings...)
 	switch {
 	case err != nil:
-		return User{Where: where, Err: err, sourceLogins: u.sourceLogins, otherSite: u.otherSite}
+		return User{Where: where, Err: err, sourceLogins: u.sourceLogins, forUnrelatedSite: u.forUnrelatedSite}
 	case s.format.name == lastPass && slices.Contains(cells, secureNote):
 		return User{Where: where, Err: skipf("is a secure note, so its password was not sent: to import it, give it the pod's address")}
 	case strings.EqualFold(s.join(cells, s.cyberArkColumns["secrettype"]), "key"):
@@ -94,7 +94,7 @@ func (s *sheet) newRecord(where string, cells []string) record {
 // that another row with a different password for the same account fails too.
 func (s *sheet) newFailedUser(o Options, where string, cells []string, err error) User {
 	read := o.newUser(s.newRecord(where, cells))
-	u := User{Where: where, Err: err, sourceLogins: read.sourceLogins, otherSite: read.otherSite}
+	u := User{Where: where, Err: err, sourceLogins: read.sourceLogins, forUnrelatedSite: read.forUnrelatedSite}
 	if len(cells) <= len(s.header) {
 		return u
 	}
@@ -111,7 +111,7 @@ func (s *sheet) newFailedUser(o Options, where string, cells []string, err error
 	}
 
 	u.sourceLogins = nil
-	u.otherSite = false
+	u.forUnrelatedSite = false
 	for _, text := range cells[s.columnsByField[fieldUsername][0]:][:min(len(cells)-len(s.header), maxShift)+1] {
 		u.sourceLogins = append(u.sourceLogins, newSourceLogin(fieldUsername, text, pod, passwords...))
 	}

@@ -53,7 +53,7 @@ type User struct {
 
 	recordHasAddress   bool // the record itself has an address
 	addressMayNotBePod bool // the record's address is neither the host of --set server_url nor recognizable as a pod
-	otherSite          bool // the login was skipped because it belongs, or may belong, to another site
+	forUnrelatedSite   bool // the login was skipped because it belongs, or may belong, to another site
 	hostDisallowed     bool // the mount does not allow the server_url
 
 	parts                 nameParts
@@ -126,7 +126,7 @@ func (o Options) newUser(r record) User {
 
 		var err error
 		if u.recordHasAddress, err = r.checkSite(u.serverURL()); err != nil {
-			u.otherSite = true
+			u.forUnrelatedSite = true
 			u.Err = err
 		}
 	}

@@ -71,7 +71,7 @@ func mountLines(s estate.Snapshot, now time.Time) []mountLine {
 			IntegrationCount: len(m.Statuses),
 			Version:          m.Version,
 			SweepFinishedAt:  momentOf(m.Sweep.Finished, now),
-			DueTaskCount:     m.Sweep.Due,
+			DueTaskCount:     m.Sweep.DueCount,
 		}
 		if lag := time.Duration(m.Sweep.LagSeconds) * time.Second; lag > 0 {
 			l.SweepLagText = durationText(lag)

@@ -74,7 +74,7 @@ func (r *replay) startNextAttempt() *replayReader {
 	}
 
 	r.latest = &replayReader{replay: r, done: make(chan struct{})}
-	r.latest.mayBeTooLongToResend = !r.fullyBuffered || (r.reserved.size > 0 && len(r.pieces[0]) > normalBuffer)
+	r.latest.mayPreventResend = !r.fullyBuffered || (r.reserved.size > 0 && len(r.pieces[0]) > normalBuffer)
 	return r.latest
 }
 
@@ -112,9 +112,9 @@ func (r *replay) freeBuffersLocked() {
 // A replayReader is the reader for one try at sending a request body. It returns the kept bytes first, and then the rest of the upload.
 type replayReader struct {
 	*replay
-	mayBeTooLongToResend bool            // the body is longer than normalBuffer, and sending it may rule out another attempt
-	expectAnswered       <-chan struct{} // closed when the pod has answered Expect; nil if there is no answer to wait for
-	done                 chan struct{}   // closed when the attempt has ended
+	mayPreventResend bool            // the body is longer than normalBuffer, and sending it may rule out another attempt
+	expectAnswered   <-chan struct{} // closed when the pod has answered Expect; nil if there is no answer to wait for
+	done             chan struct{}   // closed when the attempt has ended
 	// readsSuspended makes Read block until the attempt has ended. A read error would make the transport drop the rest of the response.
 	readsSuspended atomic.Bool
 

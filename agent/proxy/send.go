@@ -73,7 +73,7 @@ func (x *exchange) sendOnce(transport http.RoundTripper, r *http.Request, login 
 	// A long body may not fit into the memory for a second attempt, so use Expect to let the pod refuse the credential before the body is
 	// sent.
 	replayed, _ := original.(*replayReader) // nil for a body of up to smallBody bytes, which needs no replay
-	if replayed != nil && replayed.mayBeTooLongToResend && mayExpect {
+	if replayed != nil && replayed.mayPreventResend && mayExpect {
 		var reacted func()
 		r, reacted = withExpect(r, replayed)
 		defer reacted()

@@ -164,7 +164,7 @@ func TestReloadIsRefusedToBrowsers(t *testing.T) {
 func TestReportKeepsEngineFields(t *testing.T) {
 	t.Parallel()
 	started := time.Date(2026, 11, 23, 7, 59, 30, 0, time.UTC)
-	lag := estate.Sweep{LagSeconds: 3, Due: 1, Started: &started}
+	lag := estate.Sweep{LagSeconds: 3, DueCount: 1, Started: &started}
 
 	expiry := started.Add(6*24*time.Hour + time.Hour)
 	ends := time.Date(2027, 3, 31, 0, 0, 0, 0, time.UTC)

@@ -292,7 +292,7 @@ func (c *Cache) DirectoryStatus(mount, name string, k CachedDirectory, now time.
 	d.Mount = shell.Mount(mount)
 	d.PasswordExpiry = policy.ExpiryTimes(k.Entry.EffectivePasswordSetTime())
 	expired := !d.PasswordExpiry.Expiry.IsZero() && !now.Before(d.PasswordExpiry.Expiry)
-	d.PasswordsMayHaveEnded = account.NearOrPastPasswordLoginsEnd(end, expired, now) || len(c.integrationsWithLoginsEnded(d.URL)) > 0
+	d.PasswordsMayHaveEnded = account.NearPasswordLoginsEnd(end, expired, now) || len(c.integrationsWithLoginsEnded(d.URL)) > 0
 	return wording.DirectoryStatusOf(d, k.Health, c.LedgerOf(d.Account()), policy, now)
 }
 

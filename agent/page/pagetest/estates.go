@@ -116,7 +116,7 @@ func Mixed(t testing.TB) Agent {
 	}
 
 	prod := Mount(t, "oracle-financials", manyDirectories(), all...)
-	prod.Sweep.Due, prod.Sweep.LagSeconds = 3, 130
+	prod.Sweep.DueCount, prod.Sweep.LagSeconds = 3, 130
 	test := Mount(t, "team-b/oracle-financials", nil, OK("gl-test"), OK("ap-test"))
 	test.ReportGeneratedAt = Now().Add(-17 * time.Minute)
 	test = test.WithReadFault("Vault at https://vault.example.com:8200 is sealed: unseal it.")
