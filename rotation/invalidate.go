@@ -134,8 +134,8 @@ func (e *Engine) resetUsers(ctx context.Context, name string, o PasswordResetOpt
 		return nil, err
 	}
 
-	// An integration with only tokens is marked as invalidated once all of its users are. A reset may have cleared OldPasswordsInvalidated,
-	// so read that field from the entry as it is after the resets.
+	// An integration with only tokens gets OldPasswordsInvalidated once the old passwords of all its users are invalid. Setting a password
+	// above may have cleared that field, so read the entry again.
 	after, _ := e.cache.EntryOf(name)
 	if before.PasswordResetCoversOwnUser() && !after.OldPasswordsInvalidated && account.AllInvalidated(resets) {
 		err = e.store.MarkOldPasswordsInvalidated(ctx, name, before)

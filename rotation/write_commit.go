@@ -220,7 +220,7 @@ func (w *Writer) allowOneCheckDuringHold(
 	permitted, err := w.verifier.RecordUnverifiedPassword(ctx, user, password, policy)
 	switch {
 	case err != nil:
-		w.vault.Logger().Error("failed to permit a check of the new password during a hold", "user", string(user), "error", err)
+		w.vault.Logger().Error("failed to record the new password for lockout protection", "user", string(user), "error", err)
 		return []string{"the lockout guard could not store the new password: if the status shows a hold, run " + release}
 	case !permitted:
 		return []string{"Oracle rejected this password before, so the engine does not try it by itself: " +

@@ -277,7 +277,7 @@ func (w *Writer) allowOneDirectoryLogin(ctx context.Context, name string, entry 
 
 	switch {
 	case err != nil:
-		w.vault.Logger().Error("failed to permit a check of the new secret during a hold", "directory", name, "error", err)
+		w.vault.Logger().Error("failed to record the new secret for lockout protection", "directory", name, "error", err)
 		return []string{"the lockout guard could not store the new secret: if the directory shows a hold, send the secret once more"}
 	case !permitted:
 		return []string{"Oracle rejected this secret before, so the engine does not try it by itself: " +

@@ -35,7 +35,7 @@ type diagnosis struct {
 	quote                 string   // Oracle's own explanation, as a quotation
 	step                  string   // what a person has to do
 	action                action   // the command that carries out or completes step
-	changePasswordCommand string   // the change-password command, if it can guide the repair; step and action then become a warning
+	changePasswordCommand string   // the change-password command, if it can guide the repair; advice then offers step and action in a warning
 	notes                 []string // other repairs and other problems, the most important first
 	otherWarnings         []string // a sentence for each further warning; they end the message
 

@@ -177,6 +177,6 @@ func (s *Session) recordRefusal(failure *Failure, now time.Time, hash string) {
 // saveRefusals stores the refusals. An error is only logged, because it must not prevent logins.
 func (s *Session) saveRefusals(refused refusals) {
 	if err := s.refusedLogins.save(refused); err != nil {
-		s.log.Debug("failed to save the count of failed Vault logins; a restart will reset it", "error", err)
+		s.log.Debug("failed to save the count of failed Vault logins", "error", err)
 	}
 }

@@ -51,7 +51,7 @@ func (s *Session) Run(ctx context.Context) {
 		}
 
 		needsLogin = true
-		s.log.Info("discarding the Vault token", "reason", string(reason))
+		s.log.Info("Vault token must be replaced", "reason", string(reason))
 		if reason == endRevoked {
 			s.discardToken()
 		}
