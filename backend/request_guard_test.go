@@ -51,7 +51,7 @@ func TestEachGuessOfPasswordIsLogged(t *testing.T) {
 
 	m.Ok(logical.CreateOperation, "integrations/new", m.Fields(map[string]any{"username": "API_OTHER", "password": guess, "dry_run": true}))
 	text := log.String()
-	refusals := strings.Count(text, "refused a write that contains a password")
+	refusals := strings.Count(text, "write with a password failed")
 	if refusals != guesses || strings.Count(text, "dry run compares") != 1 || strings.Contains(text, guess) {
 		t.Errorf("want %d refusals and one dry run, without the password, in:\n%s", guesses, text)
 	}
