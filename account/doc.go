@@ -1,7 +1,7 @@
 // Package account holds the engine's knowledge of Oracle accounts and the decisions that follow from it. Its functions are pure:
 // they take the current time as an argument and use no storage or network. The status, dry runs and the engine's actions all come
-// from the same functions. The lockout guard, which decides whether a login may be sent, is in package lockout, and all
-// messages are in package wording.
+// from the same functions. The lockout guard, which decides whether a login may be sent, is in package lockout, and the
+// advice is in package wording.
 //
 // # Glossary
 //

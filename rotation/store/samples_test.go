@@ -20,7 +20,7 @@ func TestEachStoredTypeHasValidSample(t *testing.T) {
 		entries[reflect.TypeOf(entry).Elem().Name()] = entry
 	}
 
-	storedType := regexp.MustCompile(`((?://\t.*\n)*)type (\w+) struct \{\s+header\s`)
+	storedType := regexp.MustCompile(`((?://\t.*\n)*)type (\w+) struct \{\s+storageHeader\s`)
 	files, _ := filepath.Glob("*.go") // the pattern is valid
 	for _, file := range files {
 		source, err := os.ReadFile(file)
