@@ -313,9 +313,23 @@ func (w *world) paste(name, message string, c mounttest.Command) {
 
 		// A release that failed with another password is worth a new try.
 		maps.DeleteFunc(w.tried, func(line string, _ int) bool { return strings.Contains(line, name+" action=release") })
+		w.followUnlockWarning(name, answer)
 	}
 	if !strings.HasPrefix(c.Path, "directories/") { // otherwise the person has just followed that advice
 		w.repairDirectory(err)
+	}
+}
+
+// followUnlockWarning runs the release that a write prints if it has sent no login with a rejected password. The warning is only for a
+// person who has unlocked the account since.
+func (w *world) followUnlockWarning(name string, printed *api.Secret) {
+	if printed == nil || !w.lastUnlock.After(w.readStatus("status/"+name).LastSuccess) {
+		return
+	}
+	for _, text := range printed.Warnings {
+		if strings.Contains(text, "if the account was unlocked since") {
+			w.followPrinted(name, text)
+		}
 	}
 }
 

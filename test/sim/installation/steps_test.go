@@ -67,6 +67,7 @@ func (w *world) repairAccounts(name string) (needed bool) {
 			w.note("%s is unlocked and activated", user)
 			w.actOnAdvice(user)
 			w.must(errors.Join(w.pod.Unlock(user), w.pod.Enable(user)))
+			w.lastUnlock = time.Now()
 			needed = true
 		}
 	}

@@ -73,6 +73,7 @@ type world struct {
 	advised                 map[string]bool   // the users that a person is repairing as a message says
 	mistyped                bool              // the last password that a person entered was wrong
 	lastOutage              time.Time         // when the last outage or move of the pod ended
+	lastUnlock              time.Time         // when a person last unlocked a user on advice
 	lastRestore             time.Time         // when a person last restored a snapshot
 	unattended              bool              // the schedule got no warning, so no operator is needed
 	retired                 string            // an integration whose users stay disabled
