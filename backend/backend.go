@@ -63,7 +63,7 @@ type Options struct {
 
 // Version identifies a build of the plugin.
 type Version struct {
-	PluginName, Version, Commit, BuildTime, SDKVersion string
+	Name, Version, Commit, BuildTime, SDKVersion string
 }
 
 // backend handles Vault's requests for one mount.

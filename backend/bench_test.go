@@ -25,7 +25,7 @@ func newBenchMount(b *testing.B, size int) (*mounttest.Mount, context.Context) {
 	ctx := context.Background()
 	config := logical.TestBackendConfig()
 	config.StorageView, config.Logger = &logical.InmemStorage{}, log.NewNullLogger()
-	made, err := backend.New(backend.Options{Version: backend.Version{PluginName: "test", Version: "v1.2.3"}})(ctx, config)
+	made, err := backend.New(backend.Options{Version: backend.Version{Name: "test", Version: "v1.2.3"}})(ctx, config)
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -27,7 +27,7 @@ func pathInfo(b *backend) *framework.Path {
 
 func (b *backend) info(context.Context, request) (*logical.Response, error) {
 	return &logical.Response{Data: map[string]any{
-		"name":        b.version.PluginName,
+		"name":        b.version.Name,
 		"version":     b.version.Version,
 		"commit":      b.version.Commit,
 		"build_time":  b.version.BuildTime,

@@ -27,7 +27,7 @@ const sdkModule = "github.com/hashicorp/vault/sdk"
 
 // Version returns the build's version. Values set by the linker take precedence over Go's build information.
 func Version() backend.Version {
-	v := backend.Version{PluginName: Name, Version: version, Commit: commit, BuildTime: buildTime}
+	v := backend.Version{Name: Name, Version: version, Commit: commit, BuildTime: buildTime}
 	if info, ok := debug.ReadBuildInfo(); ok {
 		fill(&v, info)
 	}

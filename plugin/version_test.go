@@ -17,7 +17,7 @@ func TestVersionWithoutCommitUsesChecksum(t *testing.T) {
 		t.Fatal(err)
 	}
 	sum := sha256.Sum256(program)
-	if v := Version(); v.PluginName != Name || v.Version != "v0.1.0-dev+dirty."+hex.EncodeToString(sum[:4]) {
+	if v := Version(); v.Name != Name || v.Version != "v0.1.0-dev+dirty."+hex.EncodeToString(sum[:4]) {
 		t.Errorf("the version is %+v", v)
 	}
 }

@@ -79,7 +79,7 @@ func (m *Mount) Restart() {
 	}
 	client := NewClient(m.Sim, m.Hook)
 	client.process, _ = m.Storage.(*ProcessStorage)
-	options := backend.Options{Version: backend.Version{PluginName: "test", Version: "v1.2.3"}, Oracle: client, Jitter: m.Jitter, OnError: RecordCode}
+	options := backend.Options{Version: backend.Version{Name: "test", Version: "v1.2.3"}, Oracle: client, Jitter: m.Jitter, OnError: RecordCode}
 	m.Config = m.backendConfig()
 	b, err := backend.New(options)(m.T.Context(), m.Config)
 	Must(m.T, err)

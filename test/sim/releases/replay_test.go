@@ -102,7 +102,7 @@ func start(t *testing.T) func(exchange) exchange {
 	t.Cleanup(sim.Close)
 	config := logical.TestBackendConfig()
 	config.StorageView, config.Logger = &logical.InmemStorage{}, hclog.NewNullLogger()
-	b, err := backend.New(backend.Options{Version: backend.Version{PluginName: "test", Version: "v1.2.3"}})(t.Context(), config)
+	b, err := backend.New(backend.Options{Version: backend.Version{Name: "test", Version: "v1.2.3"}})(t.Context(), config)
 	must(t, err)
 	t.Cleanup(func() { b.Cleanup(context.Background()) })
 
