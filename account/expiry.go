@@ -89,11 +89,11 @@ func (p Policy) ExpiryTimes(set time.Time) ExpiryTimes {
 }
 
 // Expired reports whether the password has reached its maximum age.
-func (a ExpiryTimes) Expired(now time.Time) bool { return reached(a.Expiry, now) }
+func (t ExpiryTimes) Expired(now time.Time) bool { return reached(t.Expiry, now) }
 
 // InWarningPeriod reports whether the time to warn about the password has begun.
-func (a ExpiryTimes) InWarningPeriod(now time.Time) bool {
-	return !a.WarnFrom.IsZero() && !now.Before(a.WarnFrom)
+func (t ExpiryTimes) InWarningPeriod(now time.Time) bool {
+	return !t.WarnFrom.IsZero() && !now.Before(t.WarnFrom)
 }
 
 // NextOAuthClientCheckAt returns when to check an identity domain's OAuth client next: a day after its last use or failure. A client cannot

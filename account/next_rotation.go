@@ -198,12 +198,12 @@ func (p Policy) rotationDueByStandbyExpiry(b NextRotationInput) time.Time {
 
 // standbyRotationDueAt returns the standby's expiry minus lead. Applications may still be using that password after the accounts swap, so
 // it is left alone for half of its remaining lifetime, and for at least twice MaxCredentialTTL.
-func (b NextRotationInput) standbyRotationDueAt(lead time.Duration) time.Time {
-	grace := max(b.StandbyExpiry.Sub(b.PasswordCurrentSince)/2, 2*MaxCredentialTTL)
-	if !b.MadeCurrentByRotation {
+func (in NextRotationInput) standbyRotationDueAt(lead time.Duration) time.Time {
+	grace := max(in.StandbyExpiry.Sub(in.PasswordCurrentSince)/2, 2*MaxCredentialTTL)
+	if !in.MadeCurrentByRotation {
 		grace = 0
 	}
-	return clock.Later(b.StandbyExpiry.Add(-lead), b.PasswordCurrentSince.Add(grace))
+	return clock.Later(in.StandbyExpiry.Add(-lead), in.PasswordCurrentSince.Add(grace))
 }
 
 // rotationOffset hashes name to an offset below width, to stagger rotations. Unlike staggerOffset it uses SHA-256, because with FNV, names

@@ -57,59 +57,59 @@ const (
 )
 
 // Date returns the date that the password has after the request, and a remark on how that date was chosen.
-func (r PasswordDateInput) Date(now time.Time) (PasswordDate, DateRemark) {
-	stated := PasswordDate{SetAt: r.StatedSetAt, Source: DateFromOperator}
-	repeated := sameSecond(r.StatedSetAt, r.Stored.SetAt)
+func (in PasswordDateInput) Date(now time.Time) (PasswordDate, DateRemark) {
+	stated := PasswordDate{SetAt: in.StatedSetAt, Source: DateFromOperator}
+	repeated := sameSecond(in.StatedSetAt, in.Stored.SetAt)
 	// The stored date stays valid if the request only corrects a mistake, and brings no newly set password. If the correction changes
 	// the user or address, only a date that an operator gave stays valid.
-	stillHolds := r.RelationToStored != NextPassword && (!r.AccountChanged || r.Stored.Source == DateFromOperator)
-	predatesStored := r.StatedSetAt.Before(r.Stored.SetAt)
-	replacesStored := r.RelationToStored == NextPassword && !r.AccountChanged
+	stillHolds := in.RelationToStored != NextPassword && (!in.AccountChanged || in.Stored.Source == DateFromOperator)
+	predatesStored := in.StatedSetAt.Before(in.Stored.SetAt)
+	replacesStored := in.RelationToStored == NextPassword && !in.AccountChanged
 
 	switch {
-	case r.ResetToNow:
+	case in.ResetToNow:
 		return PasswordDate{SetAt: now, Source: DateAssumed}, AgeAssumed
-	case r.StatedSetAt.IsZero():
-		return r.defaultDate(now)
+	case in.StatedSetAt.IsZero():
+		return in.defaultDate(now)
 	case repeated && stillHolds:
-		return r.Stored, NoRemark
-	case r.isSamePasswordAndAccount() && r.Stored.Source == DateFromEngine && predatesStored: // The engine set the password after the stated date.
-		return r.Stored, OwnDateKept
-	case r.isSamePasswordAndAccount() && !r.ChangesOnlyDate && r.StatedSetAt.After(r.Stored.SetAt): // The same password gets a later date.
+		return in.Stored, NoRemark
+	case in.isSamePasswordAndAccount() && in.Stored.Source == DateFromEngine && predatesStored: // The engine set the password after the stated date.
+		return in.Stored, OwnDateKept
+	case in.isSamePasswordAndAccount() && !in.ChangesOnlyDate && in.StatedSetAt.After(in.Stored.SetAt): // The same password gets a later date.
 		return stated, MadeYounger
-	case !r.AccountChanged && now.Sub(r.StatedSetAt) < Day: // A date less than a day ago is believed, since a password can change twice a day.
+	case !in.AccountChanged && now.Sub(in.StatedSetAt) < Day: // A date less than a day ago is believed, since a password can change twice a day.
 		return stated, NoRemark
-	case repeated, r.predatesPrevious() && !r.ChangesOnlyDate: // The date belongs to an earlier password.
-		date, _ := r.defaultDate(now)
+	case repeated, in.predatesPrevious() && !in.ChangesOnlyDate: // The date belongs to an earlier password.
+		date, _ := in.defaultDate(now)
 		return date, StaleIgnored
-	case r.predatesPrevious(), replacesStored && predatesStored: // The password may really be older, as after a pod's refresh.
+	case in.predatesPrevious(), replacesStored && predatesStored: // The password may really be older, as after a pod's refresh.
 		return stated, BeforePrevious
 	}
 	return stated, NoRemark
 }
 
-func (r PasswordDateInput) isSamePasswordAndAccount() bool {
-	return r.RelationToStored == SamePassword && !r.AccountChanged
+func (in PasswordDateInput) isSamePasswordAndAccount() bool {
+	return in.RelationToStored == SamePassword && !in.AccountChanged
 }
 
 // defaultDate returns the date of the password if the request states none.
-func (r PasswordDateInput) defaultDate(now time.Time) (PasswordDate, DateRemark) {
+func (in PasswordDateInput) defaultDate(now time.Time) (PasswordDate, DateRemark) {
 	switch {
-	case r.isSamePasswordAndAccount():
-		return r.Stored, NoRemark
-	case !r.RecalledDate.IsZero():
-		return PasswordDate{r.RecalledDate, DateAssumed}, NoRemark
+	case in.isSamePasswordAndAccount():
+		return in.Stored, NoRemark
+	case !in.RecalledDate.IsZero():
+		return PasswordDate{in.RecalledDate, DateAssumed}, NoRemark
 	}
 	return PasswordDate{now, DateAssumed}, AgeAssumed
 }
 
 // predatesPrevious reports whether the stated date is that of the previous password, or earlier. If the account has changed, only an equal
 // date counts, because another account's password may really be older.
-func (r PasswordDateInput) predatesPrevious() bool {
-	if r.PreviousSetAt.IsZero() || !r.RecalledDate.IsZero() {
+func (in PasswordDateInput) predatesPrevious() bool {
+	if in.PreviousSetAt.IsZero() || !in.RecalledDate.IsZero() {
 		return false
 	}
-	return sameSecond(r.StatedSetAt, r.PreviousSetAt) || (!r.AccountChanged && r.StatedSetAt.Before(r.PreviousSetAt))
+	return sameSecond(in.StatedSetAt, in.PreviousSetAt) || (!in.AccountChanged && in.StatedSetAt.Before(in.PreviousSetAt))
 }
 
 // sameSecond reports whether two times are equal at the precision with which the engine shows them.

@@ -30,31 +30,31 @@ type BackoffState struct {
 
 // AfterFailure returns the state after one more failure. The delay doubles with each failure, and is multiplied by jitter unless jitter is
 // outside the range from MinRetryJitter to MaxRetryJitter.
-func (r BackoffState) AfterFailure(now time.Time, jitter float64) BackoffState {
+func (s BackoffState) AfterFailure(now time.Time, jitter float64) BackoffState {
 	if jitter < MinRetryJitter || jitter > MaxRetryJitter || math.IsNaN(jitter) {
 		jitter = 1
 	}
 
 	delay := firstRetryDelay
-	for n := 0; n < r.Failures && delay < maxRetryDelay; n++ {
+	for n := 0; n < s.Failures && delay < maxRetryDelay; n++ {
 		delay *= 2
 	}
 
-	r.Failures++
-	r.NotBefore = now.Add(time.Duration(float64(min(delay, maxRetryDelay)) * jitter)).UTC()
-	r.Stopped = r.Stopped || r.Failures >= MaxRotationRetries
-	return r
+	s.Failures++
+	s.NotBefore = now.Add(time.Duration(float64(min(delay, maxRetryDelay)) * jitter)).UTC()
+	s.Stopped = s.Stopped || s.Failures >= MaxRotationRetries
+	return s
 }
 
 // NextAttemptAt returns the time of the next attempt, which is never before now, or false if retries have stopped. It ignores a delay above
 // the maximum, which can only come from a wrong clock.
-func (r BackoffState) NextAttemptAt(now time.Time) (at time.Time, ok bool) {
-	if r.Stopped {
+func (s BackoffState) NextAttemptAt(now time.Time) (at time.Time, ok bool) {
+	if s.Stopped {
 		return time.Time{}, false
 	}
 	const longest = time.Duration(float64(maxRetryDelay) * MaxRetryJitter)
-	if r.NotBefore.After(now.Add(longest + clock.MaxStep)) {
+	if s.NotBefore.After(now.Add(longest + clock.MaxStep)) {
 		return now, true
 	}
-	return clock.Later(now, r.NotBefore), true
+	return clock.Later(now, s.NotBefore), true
 }

@@ -41,21 +41,21 @@ func classifyManagerError(err error) rotationManagerSyncResult {
 }
 
 // warning returns the warning for the operator who wrote or deleted the policy, or "" if none is needed.
-func (a rotationManagerSyncResult) warning(registers bool, err error) string {
+func (r rotationManagerSyncResult) warning(registers bool, err error) string {
 	const ownSchedule = "the engine's own schedule rotates the passwords anyway"
 	const harmless = "its calls rotate only passwords that are due, so they do no harm"
 	switch {
-	case a == managerOK:
+	case r == managerOK:
 		return ""
-	case a == managerAbsent && registers:
+	case r == managerAbsent && registers:
 		return "Vault's rotation manager accepts no jobs from this plugin, so the schedule is not registered there: " +
 			ownSchedule + ", so you need not do anything"
-	case a == managerAbsent:
+	case r == managerAbsent:
 		return "" // without a rotation manager, there is no job to deregister
-	case a == managerUnanswered && registers:
+	case r == managerUnanswered && registers:
 		return fmt.Sprintf("Vault's rotation manager did not respond within %d seconds, so the schedule may not be registered there: %s; "+
 			"to try again, write the schedule again", seconds(managerTimeout), ownSchedule)
-	case a == managerUnanswered:
+	case r == managerUnanswered:
 		return fmt.Sprintf("Vault's rotation manager did not respond within %d seconds, so it may still have a job for this policy: %s",
 			seconds(managerTimeout), harmless)
 	case registers:

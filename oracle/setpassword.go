@@ -120,8 +120,8 @@ type setPasswordBody struct {
 }
 
 // encodeJSON returns the body as JSON. Marshaling strings and booleans cannot fail.
-func (n setPasswordBody) encodeJSON() secret.Value {
-	text, _ := json.Marshal(n) //nolint:gosec // G117: this request must contain the password
+func (b setPasswordBody) encodeJSON() secret.Value {
+	text, _ := json.Marshal(b) //nolint:gosec // G117: this request must contain the password
 	return secret.New(string(text))
 }
 

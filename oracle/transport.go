@@ -134,13 +134,13 @@ type attemptTrackingTransport struct {
 }
 
 // mayHaveReachedServer reports whether the latest attempt completed its TLS handshake, and so may have reached the server.
-func (r *attemptTrackingTransport) mayHaveReachedServer() bool { return r.connected.Load() }
+func (t *attemptTrackingTransport) mayHaveReachedServer() bool { return t.connected.Load() }
 
 // RoundTrip implements http.RoundTripper. It fails if the deadline has passed. An attempt in progress is stopped by deadlineConn.
-func (r *attemptTrackingTransport) RoundTrip(request *http.Request) (*http.Response, error) {
+func (t *attemptTrackingTransport) RoundTrip(request *http.Request) (*http.Response, error) {
 	// Forget the previous attempt.
-	r.connected.Store(false)
-	r.status = 0
+	t.connected.Store(false)
+	t.status = 0
 
 	ctx := request.Context()
 	deadline, bounded := ctx.Deadline()
@@ -158,14 +158,14 @@ func (r *attemptTrackingTransport) RoundTrip(request *http.Request) (*http.Respo
 
 	// Once there is a connection, the request may reach Oracle.
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
-		GotConn: func(httptrace.GotConnInfo) { r.connected.Store(true) },
+		GotConn: func(httptrace.GotConnInfo) { t.connected.Store(true) },
 	})
-	response, err := r.next.RoundTrip(request.WithContext(ctx))
+	response, err := t.next.RoundTrip(request.WithContext(ctx))
 	if err != nil {
 		return nil, err
 	}
 
-	r.status = response.StatusCode
+	t.status = response.StatusCode
 	if _, err := response.Location(); err != nil {
 		response.Header.Del("Location") // http.Client would discard a response with a malformed Location
 	}

@@ -56,9 +56,9 @@ func (b batch) usernames() []string {
 }
 
 // runRound looks up the accounts of the named integrations, and returns the finished round.
-func (w *domainLookupLoop) runRound(ctx context.Context, names []string, started time.Time) *lookupRound {
+func (l *domainLookupLoop) runRound(ctx context.Context, names []string, started time.Time) *lookupRound {
 	r := &lookupRound{
-		domainLookupLoop:        w,
+		domainLookupLoop:        l,
 		engineStartIfFirstRound: started,
 		beganAt:                 clock.Monotonic(),
 		directoryLoginDone:      map[string]chan struct{}{},

@@ -108,21 +108,21 @@ func (e *Engine) domains() map[string]bool {
 }
 
 // integrations returns the names of the domain's integrations. They are sorted, so each has the same place in every round.
-func (w *domainLookupLoop) integrations() []string {
-	cache := w.engine.cache
+func (l *domainLookupLoop) integrations() []string {
+	cache := l.engine.cache
 	served := map[string]bool{}
 	for _, name := range cache.DirectoryNames() {
 		directory, _ := cache.Directory(name)
-		served[name] = directory.Entry.Kind == oracle.IdentityDomain && directory.Entry.URL == w.url
+		served[name] = directory.Entry.Kind == oracle.IdentityDomain && directory.Entry.URL == l.url
 	}
 	return cache.NamesWith(func(entry store.IntegrationEntry) bool { return served[entry.Directory] })
 }
 
 // run looks up the integrations in first, and then all of the domain's integrations in each period. It runs one round at a time, and
 // returns when ctx ends.
-func (w *domainLookupLoop) run(ctx context.Context, first []string) {
+func (l *domainLookupLoop) run(ctx context.Context, first []string) {
 	started := clock.Now()
-	last := w.runRound(ctx, first, started)
+	last := l.runRound(ctx, first, started)
 	silentSince := last.saveHealth(ctx, nil)
 
 	// The first round is repeated for the integrations that got no answer, with a growing delay, even if lookup_period is 0.
@@ -131,24 +131,24 @@ func (w *domainLookupLoop) run(ctx context.Context, first []string) {
 	retry := time.After(retryDelay)
 	for ctx.Err() == nil {
 		select {
-		case <-w.nextRoundTimer(last):
-			last = w.runRound(ctx, w.integrations(), time.Time{})
+		case <-l.nextRoundTimer(last):
+			last = l.runRound(ctx, l.integrations(), time.Time{})
 			silentSince = last.saveHealth(ctx, silentSince)
 		case <-retry:
 			if len(unanswered) > 0 {
-				unanswered = w.runRound(ctx, slices.Sorted(maps.Keys(unanswered)), started).unansweredIntegrations
+				unanswered = l.runRound(ctx, slices.Sorted(maps.Keys(unanswered)), started).unansweredIntegrations
 				retryDelay = min(2*retryDelay, maxLookupRetry)
 				retry = time.After(retryDelay)
 			}
-		case <-w.rescheduled:
+		case <-l.rescheduled:
 		case <-ctx.Done():
 		}
 	}
 }
 
 // nextRoundTimer returns a channel that receives when the round after last is due, or nil if lookup_period is 0.
-func (w *domainLookupLoop) nextRoundTimer(last *lookupRound) <-chan time.Time {
-	period := w.engine.cache.Config().EffectiveLookupPeriod()
+func (l *domainLookupLoop) nextRoundTimer(last *lookupRound) <-chan time.Time {
+	period := l.engine.cache.Config().EffectiveLookupPeriod()
 	if period == 0 {
 		return nil
 	}

@@ -28,51 +28,51 @@ type outageEndDetector struct {
 
 // noteRefusalOnset remembers when Oracle began to reject a user's password, if the stored ledger has rejections. The ledger cannot tell that
 // later, because a count reset or an unlock removes their charges.
-func (r *outageEndDetector) noteRefusalOnset(user account.ID, stored lockout.Ledger) {
+func (d *outageEndDetector) noteRefusalOnset(user account.ID, stored lockout.Ledger) {
 	if stored.RefusedLogins() == 0 {
 		return
 	}
-	s, found := r.cache.SnapshotOfAccount(user)
+	s, found := d.cache.SnapshotOfAccount(user)
 	if !found {
 		return
 	}
 	onset, known := s.RefusalOnset(clock.Now())
 
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if !known || r.byPod[user.Pod()][user].LastLogin.Equal(onset.LastLogin) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if !known || d.byPod[user.Pod()][user].LastLogin.Equal(onset.LastLogin) {
 		return
 	}
-	if r.byPod[user.Pod()] == nil {
-		r.byPod[user.Pod()] = map[account.ID]account.RefusalRecovery{}
+	if d.byPod[user.Pod()] == nil {
+		d.byPod[user.Pod()] = map[account.ID]account.RefusalRecovery{}
 	}
-	r.byPod[user.Pod()][user] = account.RefusalRecovery{RefusalOnset: onset}
+	d.byPod[user.Pod()][user] = account.RefusalRecovery{RefusalOnset: onset}
 }
 
 // noteAccepted records that Oracle has accepted a login of a user whom it was rejecting. That counts as a recovery only if the accepted
 // password is the one that was rejected.
-func (r *outageEndDetector) noteAccepted(user account.ID, stored lockout.Ledger, password lockout.Subject, now time.Time) {
-	r.noteRefusalOnset(user, stored) // the rejections may have begun before this process started
+func (d *outageEndDetector) noteAccepted(user account.ID, stored lockout.Ledger, password lockout.Subject, now time.Time) {
+	d.noteRefusalOnset(user, stored) // the rejections may have begun before this process started
 
-	r.mu.Lock()
-	defer r.mu.Unlock()
+	d.mu.Lock()
+	defer d.mu.Unlock()
 
-	switch recovery, found := r.byPod[user.Pod()][user]; {
+	switch recovery, found := d.byPod[user.Pod()][user]; {
 	case !found || !recovery.Accepted.IsZero():
 	case recovery.Subject == password:
 		recovery.Accepted = now
-		r.byPod[user.Pod()][user] = recovery
+		d.byPod[user.Pod()][user] = recovery
 	default:
-		delete(r.byPod[user.Pod()], user)
+		delete(d.byPod[user.Pod()], user)
 	}
 }
 
 // outageEnded reports whether another user's recovery shows that an outage caused the rejections of the account s, and has ended. A release
 // may then spend the account's last attempt.
-func (r *outageEndDetector) outageEnded(s account.Snapshot) bool {
-	r.mu.Lock()
-	others := slices.Collect(maps.Values(r.byPod[s.Integration.Account().Pod()]))
-	r.mu.Unlock()
+func (d *outageEndDetector) outageEnded(s account.Snapshot) bool {
+	d.mu.Lock()
+	others := slices.Collect(maps.Values(d.byPod[s.Integration.Account().Pod()]))
+	d.mu.Unlock()
 
 	return s.OutageEnded(others, clock.Now())
 }
@@ -80,25 +80,25 @@ func (r *outageEndDetector) outageEnded(s account.Snapshot) bool {
 // releaseAtLastAttempt calls release for a user with one attempt left. If the pod's outage has ended, it passes ByOperator, for which the guard
 // allows that attempt; otherwise it passes ByRelease. Only one such release runs for a pod at a time, and one that Oracle may have counted
 // as failed discards the pod's recoveries. So a wrong guess locks at most one account.
-func (r *outageEndDetector) releaseAtLastAttempt(
+func (d *outageEndDetector) releaseAtLastAttempt(
 	ctx context.Context, user account.ID, release func(lockout.Initiator) (account.Verification, error),
 ) (account.Verification, error) {
-	unlock, err := r.releaseMuByPod.Lock(ctx, user.Pod())
+	unlock, err := d.releaseMuByPod.Lock(ctx, user.Pod())
 	if err != nil {
 		return outOfTime(), nil
 	}
 	defer unlock()
 
-	if s, found := r.cache.SnapshotOfAccount(user); !found || !r.outageEnded(s) {
+	if s, found := d.cache.SnapshotOfAccount(user); !found || !d.outageEnded(s) {
 		return release(lockout.ByRelease)
 	}
 
 	result, err := release(lockout.ByOperator)
 	mayHaveCounted := err != nil || result.Refused() || result.Findings.Login == oracle.LoginUnanswered
 	if mayHaveCounted {
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		delete(r.byPod, user.Pod())
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		delete(d.byPod, user.Pod())
 	}
 	return result, err
 }

@@ -62,7 +62,7 @@ const (
 
 // NeedsVerification reports whether the write invalidates the results of earlier checks, so that a login must verify the credential, either
 // during the write or later.
-func (s LoginRequirement) NeedsVerification() bool { return s == LoginRequired || s == LoginDeferred }
+func (r LoginRequirement) NeedsVerification() bool { return r == LoginRequired || r == LoginDeferred }
 
 // planWrite returns the plan for replacing old with change.Entry. The snapshot is that of old. For a new integration, both are zero. In each
 // switch the first case that matches decides, and an empty case leaves NoLogin.

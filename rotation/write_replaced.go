@@ -38,32 +38,32 @@ type writtenPasswordFacts struct {
 }
 
 // mustVerifyBeforeServing reports whether applications may get the password only after Oracle has accepted it.
-func (h writtenPasswordFacts) mustVerifyBeforeServing() bool {
-	return h.isEarlierPassword || h.isLastAcceptedPassword || h.isOtherSidePassword
+func (f writtenPasswordFacts) mustVerifyBeforeServing() bool {
+	return f.isEarlierPassword || f.isLastAcceptedPassword || f.isOtherSidePassword
 }
 
 // forbidsReuse reports whether a write may neither store nor try the password. Set confirmed if the operator has confirmed the write with cas.
 // Set disabled if the integration is disabled, so that no application will get the password.
-func (h writtenPasswordFacts) forbidsReuse(options patch.Options, confirmed, disabled bool) bool {
+func (f writtenPasswordFacts) forbidsReuse(options patch.Options, confirmed, disabled bool) bool {
 	switch {
-	case !h.isEarlierPassword:
+	case !f.isEarlierPassword:
 		return false
-	case !h.replacedByRotationAt.IsZero() && !confirmed:
+	case !f.replacedByRotationAt.IsZero() && !confirmed:
 		return true
-	case options.ReplaceOnlyIfRefused && h.workedBeforeReplacement: // An import never tries an earlier password.
+	case options.ReplaceOnlyIfRefused && f.workedBeforeReplacement: // An import never tries an earlier password.
 		return true
-	case !options.Verify && !confirmed && h.hasUnrefusedStoredPassword:
+	case !options.Verify && !confirmed && f.hasUnrefusedStoredPassword:
 		return true
 	case !options.Verify && disabled, options.RetryRefused:
 		return false
-	case h.hasUnrefusedStoredPassword:
+	case f.hasUnrefusedStoredPassword:
 		// Somebody may have set the earlier password again in Oracle, so a write may try it once.
-		return h.retriedAndRefused
+		return f.retriedAndRefused
 	}
 
 	// The stored password is refused, perhaps only because the user is locked. A repeated write with verify_connection=false tries the
 	// earlier password only once, so that it does not use up the user's attempts.
-	return !options.Verify && h.refusedAfterStoredRefusal
+	return !options.Verify && f.refusedAfterStoredRefusal
 }
 
 // requireReusedPasswordLogin returns p with a login required for each earlier password that the write brings back, unless the integration is

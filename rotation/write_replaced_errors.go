@@ -22,16 +22,16 @@ const loginAnywayWarning = "an earlier password needs a login, so verify_connect
 const earlierPasswordWarning = "this is an earlier password: unless somebody set it again in Oracle, store the valid one before you enable the integration"
 
 // denialText returns why a write of the password is denied.
-func (h writtenPasswordFacts) denialText(pair bool) string {
+func (f writtenPasswordFacts) denialText(pair bool) string {
 	earlier := "this is an earlier password of the account"
 	if pair {
 		earlier += ", or a password of the pair's other account"
 	}
 
 	switch {
-	case !h.replacedByRotationAt.IsZero():
-		return wording.DenialText(lockout.Decision{Denial: lockout.DenyPasswordReplaced, PasswordReplacedAt: h.replacedByRotationAt})
-	case h.retriedAndRefused:
+	case !f.replacedByRotationAt.IsZero():
+		return wording.DenialText(lockout.Decision{Denial: lockout.DenyPasswordReplaced, PasswordReplacedAt: f.replacedByRotationAt})
+	case f.retriedAndRefused:
 		return earlier + ", and Oracle rejected it when it was written again"
 	}
 	return earlier + ", and Oracle has not rejected the stored one"

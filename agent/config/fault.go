@@ -68,26 +68,26 @@ type keyLocations struct {
 }
 
 // inFile reports whether the file has the key.
-func (o *keyLocations) inFile(key string) bool { return o != nil && o.lines[key] > 0 }
+func (l *keyLocations) inFile(key string) bool { return l != nil && l.lines[key] > 0 }
 
 // place returns where key was set. For a missing key it returns the place of the nearest enclosing section.
-func (o *keyLocations) place(key string) string {
-	if o == nil {
+func (l *keyLocations) place(key string) string {
+	if l == nil {
 		return ""
 	}
 
 	for at := key; at != ""; at = parent(at) {
-		if source, set := o.envOrFlagByKey[at]; set {
+		if source, set := l.envOrFlagByKey[at]; set {
 			return source
 		}
 	}
 
 	for at := key; at != ""; at = parent(at) {
-		if line, present := o.lines[at]; present {
-			return fmt.Sprintf("%s:%d", o.file, line)
+		if line, present := l.lines[at]; present {
+			return fmt.Sprintf("%s:%d", l.file, line)
 		}
 	}
-	return o.file
+	return l.file
 }
 
 // parent returns the section that contains key, such as "vault.auth" for "vault.auth.method", or "" for a top-level key.

@@ -41,26 +41,26 @@ func join(section, key string) string {
 var quotableKeyPattern = regexp.MustCompile(`^[A-Za-z][A-Za-z_-]{0,29}$`)
 
 // addUnknownKeyFault records a fault for an unknown key. If possible, the fault suggests the correct spelling or section.
-func (t *yamlDecoder) addUnknownKeyFault(section string, name *yaml.Node, of reflect.Type) {
+func (d *yamlDecoder) addUnknownKeyFault(section string, name *yaml.Node, of reflect.Type) {
 	// Text that does not look like a key is not quoted, because it may be a secret.
 	if !quotableKeyPattern.MatchString(name.Value) {
-		t.addFault(name, section, "unknown key: the valid keys here are %s", strings.Join(keysOf(of), ", "))
+		d.addFault(name, section, "unknown key: the valid keys here are %s", strings.Join(keysOf(of), ", "))
 		return
 	}
 
 	key := join(section, name.Value)
 	written := lowerSnakeCase(name.Value)
 	if sentence := inlineSecretAdvice(section, written); sentence != "" {
-		t.addFault(name, key, "%s", sentence)
+		d.addFault(name, key, "%s", sentence)
 		return
 	}
 	// Look for keys of Match before misspellings, or "names" would be reported as a misspelling of "name".
 	if of == reflect.TypeFor[Receiver]() && slices.Contains(keysOfType[Match](), written) {
-		t.addFault(name, key, "is in the wrong place: indent it under match")
+		d.addFault(name, key, "is in the wrong place: indent it under match")
 		return
 	}
 	if meant := nearest(written, keysOf(of)); meant != "" {
-		t.addFault(name, key, "is an unknown key: did you mean %s?", meant)
+		d.addFault(name, key, "is an unknown key: did you mean %s?", meant)
 		return
 	}
 
@@ -68,15 +68,15 @@ func (t *yamlDecoder) addUnknownKeyFault(section string, name *yaml.Node, of ref
 	// because there it would change what the agent watches.
 	isCriterion := of == reflect.TypeFor[Match]() && !slices.Contains(keysOfType[Receiver](), written)
 	if !isCriterion && slices.Contains(keysOfType[Config](), written) {
-		t.addFault(name, key, "is in the wrong place: move it to the top level, without indentation")
+		d.addFault(name, key, "is in the wrong place: move it to the top level, without indentation")
 		return
 	}
 	if home := findSection(written, reflect.TypeFor[Config](), ""); !isCriterion && home != "" {
-		t.addFault(name, key, "is in the wrong place: move it under %s", home)
+		d.addFault(name, key, "is in the wrong place: move it under %s", home)
 		return
 	}
 
-	t.addFault(name, key, "is an unknown key: the valid keys here are %s", strings.Join(keysOf(of), ", "))
+	d.addFault(name, key, "is an unknown key: the valid keys here are %s", strings.Join(keysOf(of), ", "))
 }
 
 // inlineSecretAdvice returns the error text for a key that would put a secret into the configuration, or "" for other keys.

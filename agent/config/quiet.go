@@ -56,10 +56,10 @@ type Weekday time.Weekday
 func dayNames() []string { return []string{"sun", "mon", "tue", "wed", "thu", "fri", "sat"} }
 
 // UnmarshalText parses "mon" to "sun", ignoring case.
-func (d *Weekday) UnmarshalText(text []byte) error {
+func (w *Weekday) UnmarshalText(text []byte) error {
 	for i, name := range dayNames() {
 		if strings.EqualFold(name, string(text)) {
-			*d = Weekday(i)
+			*w = Weekday(i)
 			return nil
 		}
 	}
@@ -67,4 +67,4 @@ func (d *Weekday) UnmarshalText(text []byte) error {
 }
 
 // String returns the day's three-letter name.
-func (d Weekday) String() string { return dayNames()[d] }
+func (w Weekday) String() string { return dayNames()[w] }

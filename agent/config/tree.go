@@ -33,79 +33,79 @@ const maxFaults = 200
 
 const maxList = 1000
 
-func (t *yamlDecoder) addFault(node *yaml.Node, key, format string, args ...any) {
-	place := fmt.Sprintf("%s:%d", t.keyLocations.file, node.Line)
-	t.faults = append(t.faults, Fault{Place: place, Key: key, Text: fmt.Sprintf(format, args...)})
+func (d *yamlDecoder) addFault(node *yaml.Node, key, format string, args ...any) {
+	place := fmt.Sprintf("%s:%d", d.keyLocations.file, node.Line)
+	d.faults = append(d.faults, Fault{Place: place, Key: key, Text: fmt.Sprintf(format, args...)})
 }
 
 // rejectAliasesAndTags records a fault for each YAML anchor, alias and tag, because they hide a key's real value from the reader.
-func (t *yamlDecoder) rejectAliasesAndTags(node *yaml.Node) {
+func (d *yamlDecoder) rejectAliasesAndTags(node *yaml.Node) {
 	switch {
 	case node.Kind == yaml.AliasNode, node.Anchor != "":
-		t.addFault(node, "", "anchors (&) and aliases (*) are not allowed: write the value itself, in quotes if it begins with & or *")
+		d.addFault(node, "", "anchors (&) and aliases (*) are not allowed: write the value itself, in quotes if it begins with & or *")
 		return
 	case node.Style&yaml.TaggedStyle != 0:
-		t.addFault(node, "", "tags (!) are not allowed: write the value without a tag, in quotes if it begins with an exclamation mark")
+		d.addFault(node, "", "tags (!) are not allowed: write the value without a tag, in quotes if it begins with an exclamation mark")
 		return
 	}
 
 	for _, child := range node.Content {
-		if len(t.faults) < maxFaults {
-			t.rejectAliasesAndTags(child)
+		if len(d.faults) < maxFaults {
+			d.rejectAliasesAndTags(child)
 		}
 	}
 }
 
 // decodeSection reads a mapping into a struct.
-func (t *yamlDecoder) decodeSection(key string, node *yaml.Node, into reflect.Value) {
+func (d *yamlDecoder) decodeSection(key string, node *yaml.Node, into reflect.Value) {
 	if node.Kind != yaml.MappingNode {
-		t.addFault(node, key, "needs keys below it, each on its own line: %s", strings.Join(keysOf(into.Type()), ", "))
+		d.addFault(node, key, "needs keys below it, each on its own line: %s", strings.Join(keysOf(into.Type()), ", "))
 		return
 	}
 
 	first := map[string]int{}
-	for i := 0; i+1 < len(node.Content) && len(t.faults) < maxFaults; i += 2 {
+	for i := 0; i+1 < len(node.Content) && len(d.faults) < maxFaults; i += 2 {
 		name := node.Content[i]
 		value := node.Content[i+1]
 		field, known := fieldOf(into, name.Value)
 		switch before := first[name.Value]; {
 		case !known:
-			t.addUnknownKeyFault(key, name, into.Type())
+			d.addUnknownKeyFault(key, name, into.Type())
 		case before > 0:
-			t.addFault(name, join(key, name.Value), "is set twice, first in line %d: remove one of the two", before)
+			d.addFault(name, join(key, name.Value), "is set twice, first in line %d: remove one of the two", before)
 		default:
 			first[name.Value] = name.Line
-			t.keyLocations.lines[join(key, name.Value)] = name.Line
-			t.decodeValue(join(key, name.Value), value, field)
+			d.keyLocations.lines[join(key, name.Value)] = name.Line
+			d.decodeValue(join(key, name.Value), value, field)
 		}
 	}
 }
 
-func (t *yamlDecoder) decodeValue(key string, node *yaml.Node, into reflect.Value) {
+func (d *yamlDecoder) decodeValue(key string, node *yaml.Node, into reflect.Value) {
 	if node.Kind == yaml.ScalarNode && (node.Tag == "!!null" || node.Value == "") {
-		t.addFault(node, key, "has no value: set one, or remove the line")
+		d.addFault(node, key, "has no value: set one, or remove the line")
 		return
 	}
 
 	kind := into.Kind()
 	switch {
 	case kind == reflect.Struct:
-		t.decodeSection(key, node, into)
+		d.decodeSection(key, node, into)
 	case kind == reflect.Slice:
-		t.decodeList(key, node, into)
+		d.decodeList(key, node, into)
 	case node.Kind != yaml.ScalarNode:
-		t.addFault(node, key, "must be a single value, not a list or keys: write it on this line, in quotes if it begins with a bracket")
+		d.addFault(node, key, "must be a single value, not a list or keys: write it on this line, in quotes if it begins with a bracket")
 	default:
-		t.decodeScalar(key, node, into)
+		d.decodeScalar(key, node, into)
 	}
 }
 
 // decodeScalar stores the value of a node in a field, or records a fault if it does not suit the field's type.
-func (t *yamlDecoder) decodeScalar(key string, node *yaml.Node, into reflect.Value) {
+func (d *yamlDecoder) decodeScalar(key string, node *yaml.Node, into reflect.Value) {
 	if _, ok := into.Interface().(time.Duration); ok {
 		duration, err := readDuration(node.Value)
 		if err != nil {
-			t.addFault(node, key, "%s", err)
+			d.addFault(node, key, "%s", err)
 		}
 		into.SetInt(int64(duration))
 		return
@@ -113,7 +113,7 @@ func (t *yamlDecoder) decodeScalar(key string, node *yaml.Node, into reflect.Val
 
 	if into.Kind() == reflect.Bool {
 		if node.Tag != "!!bool" {
-			t.addFault(node, key, "must be true or false")
+			d.addFault(node, key, "must be true or false")
 		}
 		into.SetBool(strings.EqualFold(node.Value, "true"))
 		return
@@ -121,46 +121,46 @@ func (t *yamlDecoder) decodeScalar(key string, node *yaml.Node, into reflect.Val
 
 	if into.Type() == reflect.TypeFor[int]() {
 		if node.Tag != "!!int" || node.Decode(into.Addr().Interface()) != nil {
-			t.addFault(node, key, "must be a whole number")
+			d.addFault(node, key, "must be a whole number")
 		}
 		return
 	}
 
 	if node.Tag != "!!str" {
-		t.addFault(node, key, "must be text: put the value in quotes")
+		d.addFault(node, key, "must be text: put the value in quotes")
 		return
 	}
 
 	if reader, ok := into.Addr().Interface().(encoding.TextUnmarshaler); ok {
 		if err := reader.UnmarshalText([]byte(node.Value)); err != nil {
-			t.addFault(node, key, "%s", err)
+			d.addFault(node, key, "%s", err)
 		}
 		return
 	}
 	into.SetString(node.Value)
 }
 
-func (t *yamlDecoder) decodeList(key string, node *yaml.Node, into reflect.Value) {
+func (d *yamlDecoder) decodeList(key string, node *yaml.Node, into reflect.Value) {
 	if node.Kind != yaml.SequenceNode {
-		t.addFault(node, key, "must be a list: write each entry on its own line that begins with a hyphen")
+		d.addFault(node, key, "must be a list: write each entry on its own line that begins with a hyphen")
 		return
 	}
 	if len(node.Content) > maxList {
-		t.addFault(node, key, "has more than %d entries: remove some", maxList)
+		d.addFault(node, key, "has more than %d entries: remove some", maxList)
 		return
 	}
 
 	into.Set(reflect.MakeSlice(into.Type(), len(node.Content), len(node.Content)))
 	for i, child := range node.Content {
-		if len(t.faults) >= maxFaults {
+		if len(d.faults) >= maxFaults {
 			return
 		}
 		at := fmt.Sprintf("%s[%d]", key, i)
-		t.keyLocations.lines[at] = child.Line
+		d.keyLocations.lines[at] = child.Line
 		if element, ok := into.Index(i).Addr().Interface().(interface{ setDefaults() }); ok {
 			element.setDefaults()
 		}
-		t.decodeValue(at, child, into.Index(i))
+		d.decodeValue(at, child, into.Index(i))
 	}
 }
 

@@ -47,10 +47,10 @@ func New(vault Vault) *Client { return &Client{vault: vault} }
 
 // SetQuotaWait makes each request wait for up to maxWait if a rate limit quota of Vault refuses it. It must be called before the first
 // request. If onQuotaWait is not nil, it is called whenever requests begin to wait.
-func (e *Client) SetQuotaWait(maxWait time.Duration, onQuotaWait func()) *Client {
-	e.maxQuotaWait = maxWait
-	e.onQuotaWait = onQuotaWait
-	return e
+func (c *Client) SetQuotaWait(maxWait time.Duration, onQuotaWait func()) *Client {
+	c.maxQuotaWait = maxWait
+	c.onQuotaWait = onQuotaWait
+	return c
 }
 
 // SweepRequest holds the parameters of a sweep.
@@ -61,9 +61,9 @@ type SweepRequest struct {
 }
 
 // Sweep starts the due checks and rotations, unless a sweep is already running. It returns the progress of the new or running sweep.
-func (e *Client) Sweep(ctx context.Context, mount string, request SweepRequest) (estate.SweepProgress, error) {
+func (c *Client) Sweep(ctx context.Context, mount string, request SweepRequest) (estate.SweepProgress, error) {
 	var data json.RawMessage
-	_, err := e.Write(ctx, mount, "sweep", Fields{
+	_, err := c.Write(ctx, mount, "sweep", Fields{
 		"wait":    int(min(max(request.Wait, 0), maxWait) / time.Second),
 		"dry_run": request.DryRun,
 		"limit":   max(request.Limit, 0),
@@ -80,12 +80,12 @@ func (e *Client) Sweep(ctx context.Context, mount string, request SweepRequest) 
 }
 
 // Status returns the last known status of an integration.
-func (e *Client) Status(ctx context.Context, mount, name string) (estate.Status, error) {
+func (c *Client) Status(ctx context.Context, mount, name string) (estate.Status, error) {
 	req, err := integrationRequest(mount, "status", "read", name)
 	if err != nil {
 		return estate.Status{}, err
 	}
-	data, err := e.read(ctx, req, nil)
+	data, err := c.read(ctx, req, nil)
 	if err != nil {
 		return estate.Status{}, err
 	}
@@ -99,12 +99,12 @@ type Account struct {
 }
 
 // Accounts returns the Oracle user of each integration of a mount, by the integration's name.
-func (e *Client) Accounts(ctx context.Context, mount string) (map[string]Account, error) {
+func (c *Client) Accounts(ctx context.Context, mount string) (map[string]Account, error) {
 	var list struct {
 		Info map[string]Account `json:"key_info"`
 	}
 	req := call{mount: mount, path: "status", capability: "list"}
-	data, err := e.read(ctx, req, url.Values{"list": {"true"}})
+	data, err := c.read(ctx, req, url.Values{"list": {"true"}})
 	if err != nil {
 		return nil, err
 	}
@@ -113,13 +113,13 @@ func (e *Client) Accounts(ctx context.Context, mount string) (map[string]Account
 }
 
 // History reads the last events of one integration.
-func (e *Client) History(ctx context.Context, mount, name string) ([]estate.Event, error) {
+func (c *Client) History(ctx context.Context, mount, name string) ([]estate.Event, error) {
 	req, err := integrationRequest(mount, "history", "read", name)
 	if err != nil {
 		return nil, err
 	}
 
-	data, err := e.read(ctx, req, nil)
+	data, err := c.read(ctx, req, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -132,28 +132,28 @@ func (e *Client) History(ctx context.Context, mount, name string) ([]estate.Even
 }
 
 // Check checks an integration now, and returns its status and the warnings of the response.
-func (e *Client) Check(ctx context.Context, mount, name string) (estate.Status, []string, error) {
-	status, warnings, err := e.writeForStatus(ctx, mount, "check", name)
+func (c *Client) Check(ctx context.Context, mount, name string) (estate.Status, []string, error) {
+	status, warnings, err := c.writeForStatus(ctx, mount, "check", name)
 	status.CheckInconclusive = status.CheckInconclusive || status.Unreachable() || saysCheckHadNoResult(warnings)
 	return status, warnings, err
 }
 
 // Rotate rotates an integration's password, and returns its status and the warnings of the response. The rotation may still be
 // running.
-func (e *Client) Rotate(ctx context.Context, mount, name string) (estate.Status, []string, error) {
-	return e.writeForStatus(ctx, mount, "rotate", name)
+func (c *Client) Rotate(ctx context.Context, mount, name string) (estate.Status, []string, error) {
+	return c.writeForStatus(ctx, mount, "rotate", name)
 }
 
 // writeForStatus writes to path/name and returns the status in the response. It sends an empty body, because the agent's Vault policy
 // rejects requests that contain the "force" parameter.
-func (e *Client) writeForStatus(ctx context.Context, mount, path, name string) (estate.Status, []string, error) {
+func (c *Client) writeForStatus(ctx context.Context, mount, path, name string) (estate.Status, []string, error) {
 	req, err := integrationRequest(mount, path, "update", name)
 	if err != nil {
 		return estate.Status{}, nil, err
 	}
 
 	var data json.RawMessage
-	warnings, err := e.Write(ctx, mount, req.path, nil, &data)
+	warnings, err := c.Write(ctx, mount, req.path, nil, &data)
 	if err != nil {
 		return estate.Status{}, nil, err
 	}

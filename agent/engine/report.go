@@ -24,11 +24,11 @@ func IsLast(page estate.ReportPage) bool { return !page.More && len(page.Statuse
 //
 // Vault fails a request if no audit device can log the response, which happens when a page is too large for syslog. ReadStatusReport then
 // retries with a fifth of the page size, up to three times. It remembers the size that worked for the mount.
-func (e *Client) ReadStatusReport(ctx context.Context, mount, since, after string) (estate.ReportPage, error) {
-	for size := e.pageSize(mount); ; size /= 5 {
-		page, err := e.readReportPage(ctx, mount, since, after, size)
+func (c *Client) ReadStatusReport(ctx context.Context, mount, since, after string) (estate.ReportPage, error) {
+	for size := c.pageSize(mount); ; size /= 5 {
+		page, err := c.readReportPage(ctx, mount, since, after, size)
 		if err == nil {
-			e.pageSizes.Store(mount, size)
+			c.pageSizes.Store(mount, size)
 		}
 		if size == smallestPage || !vaultauth.MayBeAuditFailure(err) {
 			return page, err
@@ -36,14 +36,14 @@ func (e *Client) ReadStatusReport(ctx context.Context, mount, since, after strin
 	}
 }
 
-func (e *Client) pageSize(mount string) int {
-	if size, known := e.pageSizes.Load(mount); known {
+func (c *Client) pageSize(mount string) int {
+	if size, known := c.pageSizes.Load(mount); known {
 		return size.(int)
 	}
 	return PageSize
 }
 
-func (e *Client) readReportPage(ctx context.Context, mount, since, after string, size int) (estate.ReportPage, error) {
+func (c *Client) readReportPage(ctx context.Context, mount, since, after string, size int) (estate.ReportPage, error) {
 	// A request for changes omits the limit if it is the engine's default. The daemon sends that request at every poll, and Vault's audit
 	// log records a hash of each parameter twice.
 	query := url.Values{}
@@ -57,7 +57,7 @@ func (e *Client) readReportPage(ctx context.Context, mount, since, after string,
 		query.Set("after", after)
 	}
 
-	data, err := e.read(ctx, call{mount: mount, path: "report", capability: "read"}, query)
+	data, err := c.read(ctx, call{mount: mount, path: "report", capability: "read"}, query)
 	if err != nil {
 		return estate.ReportPage{}, err
 	}
@@ -67,7 +67,7 @@ func (e *Client) readReportPage(ctx context.Context, mount, since, after string,
 		return estate.ReportPage{}, undecodableResponseFault(err)
 	}
 
-	report.Namespace = e.Namespace()
+	report.Namespace = c.Namespace()
 	report.More = len(report.Statuses) == size
 	return report, nil
 }

@@ -24,12 +24,12 @@ import (
 type Fields map[string]any
 
 // Read reads a path of a mount, and decodes the data of the response into out. A missing entry is a Fault of kind NotFound.
-func (e *Client) Read(ctx context.Context, mount, path string, query url.Values, out any) error {
+func (c *Client) Read(ctx context.Context, mount, path string, query url.Values, out any) error {
 	req, err := newRequest(mount, path, "read")
 	if err != nil {
 		return err
 	}
-	data, err := e.read(ctx, req, query)
+	data, err := c.read(ctx, req, query)
 	if err != nil {
 		return err
 	}
@@ -37,13 +37,13 @@ func (e *Client) Read(ctx context.Context, mount, path string, query url.Values,
 }
 
 // List returns the names below a path of a mount, such as "policies".
-func (e *Client) List(ctx context.Context, mount, path string) ([]string, error) {
+func (c *Client) List(ctx context.Context, mount, path string) ([]string, error) {
 	req, err := newRequest(mount, path, "list")
 	if err != nil {
 		return nil, err
 	}
 
-	data, err := e.read(ctx, req, url.Values{"list": {"true"}})
+	data, err := c.read(ctx, req, url.Values{"list": {"true"}})
 	var response *api.ResponseError
 	if IsKind(err, NotFound) && errors.As(err, &response) && response.StatusCode == http.StatusNotFound && len(response.Errors) == 0 {
 		return nil, nil // Vault's response to an empty list
@@ -60,16 +60,16 @@ func (e *Client) List(ctx context.Context, mount, path string) ([]string, error)
 }
 
 // Write writes fields to a path of a mount. Unless out is nil, it decodes the data of the response into out.
-func (e *Client) Write(ctx context.Context, mount, path string, fields Fields, out any) (warnings []string, err error) {
-	return e.writeOrPatch(ctx, mount, path, "update", fields, out)
+func (c *Client) Write(ctx context.Context, mount, path string, fields Fields, out any) (warnings []string, err error) {
+	return c.writeOrPatch(ctx, mount, path, "update", fields, out)
 }
 
 // Patch is like Write, but sends a JSON merge patch, which never creates an entry.
-func (e *Client) Patch(ctx context.Context, mount, path string, fields Fields, out any) (warnings []string, err error) {
-	return e.writeOrPatch(ctx, mount, path, "patch", fields, out)
+func (c *Client) Patch(ctx context.Context, mount, path string, fields Fields, out any) (warnings []string, err error) {
+	return c.writeOrPatch(ctx, mount, path, "patch", fields, out)
 }
 
-func (e *Client) writeOrPatch(ctx context.Context, mount, path, capability string, fields Fields, out any) ([]string, error) {
+func (c *Client) writeOrPatch(ctx context.Context, mount, path, capability string, fields Fields, out any) ([]string, error) {
 	req, err := newRequest(mount, path, capability)
 	if err != nil {
 		return nil, err
@@ -77,7 +77,7 @@ func (e *Client) writeOrPatch(ctx context.Context, mount, path, capability strin
 
 	body := Fields{} // never nil, which would make the request a read
 	maps.Copy(body, fields)
-	response, err := e.send(ctx, req, nil, body)
+	response, err := c.send(ctx, req, nil, body)
 	if err != nil || out == nil {
 		return response.Warnings, err
 	}
@@ -106,26 +106,26 @@ func (c call) decode(data []byte, out any) error {
 	return nil
 }
 
-func (e *Client) read(ctx context.Context, req call, query url.Values) ([]byte, error) {
-	response, err := e.send(ctx, req, query, nil)
+func (c *Client) read(ctx context.Context, req call, query url.Values) ([]byte, error) {
+	response, err := c.send(ctx, req, query, nil)
 	return response.Data, err
 }
 
 // ReadSecret reads a path of any secrets engine, such as KV. It returns nil if the path does not exist.
-func (e *Client) ReadSecret(ctx context.Context, path string) (*api.Secret, error) {
-	return e.readOrListSecret(ctx, path, "read", (*api.Logical).ReadWithContext)
+func (c *Client) ReadSecret(ctx context.Context, path string) (*api.Secret, error) {
+	return c.readOrListSecret(ctx, path, "read", (*api.Logical).ReadWithContext)
 }
 
 // ListSecrets lists a path of any secrets engine. It returns nil if there is nothing below the path.
-func (e *Client) ListSecrets(ctx context.Context, path string) (*api.Secret, error) {
-	return e.readOrListSecret(ctx, path, "list", (*api.Logical).ListWithContext)
+func (c *Client) ListSecrets(ctx context.Context, path string) (*api.Secret, error) {
+	return c.readOrListSecret(ctx, path, "list", (*api.Logical).ListWithContext)
 }
 
-func (e *Client) readOrListSecret(
+func (c *Client) readOrListSecret(
 	ctx context.Context, path, capability string, get func(*api.Logical, context.Context, string) (*api.Secret, error),
 ) (found *api.Secret, err error) {
 	mount, rest, _ := strings.Cut(path, "/")
-	if fault := e.do(ctx, call{mount: mount, path: rest, capability: capability}, func(ctx context.Context, client *api.Client) error {
+	if fault := c.do(ctx, call{mount: mount, path: rest, capability: capability}, func(ctx context.Context, client *api.Client) error {
 		found, err = get(client.Logical(), ctx, path)
 		return err
 	}); fault != nil {
@@ -141,9 +141,9 @@ type reply struct {
 }
 
 // send sends a request to the engine. A nil body makes it a read.
-func (e *Client) send(ctx context.Context, req call, query url.Values, body Fields) (reply, error) {
+func (c *Client) send(ctx context.Context, req call, query url.Values, body Fields) (reply, error) {
 	var response reply
-	fault := e.do(ctx, req, func(ctx context.Context, client *api.Client) (err error) {
+	fault := c.do(ctx, req, func(ctx context.Context, client *api.Client) (err error) {
 		response, err = req.exchange(ctx, client, query, body)
 		return err
 	})
@@ -234,8 +234,8 @@ func redactBody(err error, body Fields) {
 func namespaceOf(client *api.Client) string { return strings.Trim(client.Namespace(), "/") }
 
 // Namespace returns the Vault namespace in which the mounts are read, or "" for the root.
-func (e *Client) Namespace() string {
-	client, err := e.vault.Client()
+func (c *Client) Namespace() string {
+	client, err := c.vault.Client()
 	if err != nil {
 		return ""
 	}
@@ -244,13 +244,13 @@ func (e *Client) Namespace() string {
 
 // do makes every request to Vault. It calls send again while a quota refuses the request, and reports a 403 to the session. The wait for
 // a quota does not count towards requestTimeout.
-func (e *Client) do(ctx context.Context, req call, send func(context.Context, *api.Client) error) *Fault {
-	client, err := e.vault.Client()
+func (c *Client) do(ctx context.Context, req call, send func(context.Context, *api.Client) error) *Fault {
+	client, err := c.vault.Client()
 	if err != nil {
 		return vaultLoginFault(err)
 	}
 
-	pacer, _ := e.pacers.LoadOrStore(req.mount, vaultauth.NewPacer(e.maxQuotaWait, e.onQuotaWait))
+	pacer, _ := c.pacers.LoadOrStore(req.mount, vaultauth.NewPacer(c.maxQuotaWait, c.onQuotaWait))
 	err = pacer.(*vaultauth.Pacer).Do(ctx, func() error {
 		ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 		defer cancel()
@@ -266,7 +266,7 @@ func (e *Client) do(ctx context.Context, req call, send func(context.Context, *a
 	}
 
 	if fault.Kind == Denied {
-		e.vault.ReportForbidden()
+		c.vault.ReportForbidden()
 	}
 	if namespace := namespaceOf(client); namespace != "" {
 		fault.Text = shell.Mount(req.mount).WithoutNamespace(fault.Text, namespace)

@@ -112,10 +112,10 @@ func indexBy(all []Status, field func(Status) string) statusPositionsByValue {
 }
 
 // matching returns the positions of the statuses whose field matches pattern, ignoring case.
-func (x statusPositionsByValue) matching(pattern string) (found []int) {
+func (v statusPositionsByValue) matching(pattern string) (found []int) {
 	quoted := regexp.QuoteMeta(strings.ToValidUTF8(strings.TrimSpace(pattern), "\uFFFD"))
 	re := regexp.MustCompile("(?i)^" + strings.NewReplacer(`\*`, ".*", `\?`, ".").Replace(quoted) + "$")
-	for value, positions := range x {
+	for value, positions := range v {
 		if re.MatchString(value) {
 			found = append(found, positions...)
 		}
@@ -125,11 +125,11 @@ func (x statusPositionsByValue) matching(pattern string) (found []int) {
 
 // matchingPreferExact returns the positions of the statuses whose field equals pattern, including its case. If there are none, it returns
 // those that match pattern in any case. It is used for the names of entries.
-func (x statusPositionsByValue) matchingPreferExact(pattern string) []int {
-	if exact, exists := x[strings.TrimSpace(pattern)]; exists {
+func (v statusPositionsByValue) matchingPreferExact(pattern string) []int {
+	if exact, exists := v[strings.TrimSpace(pattern)]; exists {
 		return exact
 	}
-	return x.matching(pattern)
+	return v.matching(pattern)
 }
 
 // SplitName splits MOUNT/NAME. The mount of a plain NAME is empty.

@@ -86,14 +86,14 @@ type Exporter struct {
 }
 
 // Write writes the export. It calls open to get a writer for each name in Files.
-func (x Exporter) Write(ctx context.Context, open func(name string) io.Writer) ([]Summary, error) {
+func (e Exporter) Write(ctx context.Context, open func(name string) io.Writer) ([]Summary, error) {
 	document := bufio.NewWriter(open(jsonFile))
 	fmt.Fprintf(document, `{"schema": %q`, Schema)
 	events := newTableWriter[Event](bufio.NewWriter(open(eventsFile)), document, "events")
 	var summaries []Summary
 	var users []User
-	for _, mount := range x.Mounts {
-		summary, rows, err := x.writeMount(ctx, mount, events)
+	for _, mount := range e.Mounts {
+		summary, rows, err := e.writeMount(ctx, mount, events)
 		if err != nil {
 			return nil, fmt.Errorf("export %s: %w", mount.Path, err)
 		}
@@ -112,21 +112,21 @@ func (x Exporter) Write(ctx context.Context, open func(name string) io.Writer) (
 }
 
 // writeMount writes the events of one mount that lie in the period, and returns the mount's summary and inventory.
-func (x Exporter) writeMount(ctx context.Context, mount estate.Mount, events *tableWriter[Event]) (Summary, []User, error) {
+func (e Exporter) writeMount(ctx context.Context, mount estate.Mount, events *tableWriter[Event]) (Summary, []User, error) {
 	// The first page says since when the record is complete, which is where the period begins by default.
-	record := pager{engine: x.Engine, mount: mount.Path, limit: maxPageSize}
+	record := pager{engine: e.Engine, mount: mount.Path, limit: maxPageSize}
 	page, err := record.read(ctx, "")
 	if err != nil {
 		return Summary{}, nil, err
 	}
-	schedules, err := x.readSchedules(ctx, mount.Path)
+	schedules, err := e.readSchedules(ctx, mount.Path)
 	if err != nil {
 		return Summary{}, nil, err
 	}
 
 	// The engine rounds Generated down to whole seconds, so add one to include the events of that last second.
 	now := mount.ReportGeneratedAt.Add(time.Second)
-	period := Period{From: cmp.Or(x.Period.From, page.CompleteSince), To: clock.Earlier(cmp.Or(x.Period.To, now), now)}
+	period := Period{From: cmp.Or(e.Period.From, page.CompleteSince), To: clock.Earlier(cmp.Or(e.Period.To, now), now)}
 	if !period.From.Before(period.To) {
 		return Summary{}, nil, fmt.Errorf("the period from %s to %s is empty: correct --from or --to",
 			clock.Stamp(period.From), clock.Stamp(period.To))
@@ -152,7 +152,7 @@ func (x Exporter) writeMount(ctx context.Context, mount estate.Mount, events *ta
 		s.Events += written
 		s.Damaged += page.Damaged
 		if len(page.Events) > 0 {
-			x.Progress(dayOfRecord(page.Events[0].Time), dayOfRecord(now), "days of "+mount.Path)
+			e.Progress(dayOfRecord(page.Events[0].Time), dayOfRecord(now), "days of "+mount.Path)
 		}
 
 		if page.Next == "" {
@@ -198,8 +198,8 @@ func (s *Summary) countVerdicts(users []User) {
 	s.Unknown = counts[Unknown]
 }
 
-func (x Exporter) readSchedules(ctx context.Context, mount string) (map[string]account.RotationSchedule, error) {
-	names, err := x.Engine.List(ctx, mount, "policies")
+func (e Exporter) readSchedules(ctx context.Context, mount string) (map[string]account.RotationSchedule, error) {
+	names, err := e.Engine.List(ctx, mount, "policies")
 	if err != nil {
 		return nil, err
 	}
@@ -207,7 +207,7 @@ func (x Exporter) readSchedules(ctx context.Context, mount string) (map[string]a
 	schedules := map[string]account.RotationSchedule{}
 	for _, name := range names {
 		var s account.RotationSchedule
-		if err := x.Engine.Read(ctx, mount, "policies/"+name, nil, &s); err != nil {
+		if err := e.Engine.Read(ctx, mount, "policies/"+name, nil, &s); err != nil {
 			return nil, err
 		}
 		schedules[name] = s

@@ -21,7 +21,7 @@ func Files() []string { return []string{eventsFile, inventoryFile, summaryFile, 
 
 // WriteFolder writes the export to dir, which it creates if necessary. It writes temporary files and renames them once all are
 // complete. An interrupted export therefore leaves no truncated file and does not overwrite an earlier export.
-func (x Exporter) WriteFolder(ctx context.Context, dir string) ([]Summary, error) {
+func (e Exporter) WriteFolder(ctx context.Context, dir string) ([]Summary, error) {
 	if err := os.MkdirAll(dir, 0o750); err != nil {
 		return nil, fmt.Errorf("create the folder: %w", err)
 	}
@@ -43,7 +43,7 @@ func (x Exporter) WriteFolder(ctx context.Context, dir string) ([]Summary, error
 		files[name] = file
 	}
 
-	summaries, err := x.Write(ctx, func(name string) io.Writer { return files[name] })
+	summaries, err := e.Write(ctx, func(name string) io.Writer { return files[name] })
 	for _, file := range files {
 		err = cmp.Or(err, file.Sync(), file.Close())
 	}

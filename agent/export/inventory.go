@@ -80,62 +80,62 @@ func newComplianceCalculator(period Period, completeSince time.Time, schedules m
 	}
 }
 
-func (v *complianceCalculator) ensureTimeline(name string) *integrationAuditTimeline {
-	if v.latestTimelineByName[name] == nil {
-		v.latestTimelineByName[name] = &integrationAuditTimeline{name: name}
-		v.timelines = append(v.timelines, v.latestTimelineByName[name])
+func (c *complianceCalculator) ensureTimeline(name string) *integrationAuditTimeline {
+	if c.latestTimelineByName[name] == nil {
+		c.latestTimelineByName[name] = &integrationAuditTimeline{name: name}
+		c.timelines = append(c.timelines, c.latestTimelineByName[name])
 	}
-	return v.latestTimelineByName[name]
+	return c.latestTimelineByName[name]
 }
 
 // addPage processes the next audit events. The inventory replays events up to now, when the statuses were read, and ends with those statuses.
 // Later events would be out of order, so they go to addEventNewerThanStatus.
-func (v *complianceCalculator) addPage(events []Event, now time.Time) {
+func (c *complianceCalculator) addPage(events []Event, now time.Time) {
 	for _, e := range events {
 		if e.Time.Before(now) {
-			v.applyEvent(e)
+			c.applyEvent(e)
 		} else {
-			v.addEventNewerThanStatus(e)
+			c.addEventNewerThanStatus(e)
 		}
 	}
 }
 
 // applyEvent processes the next audit event. Pass events outside the period too, because they describe passwords used in the period.
-func (v *complianceCalculator) applyEvent(e Event) {
+func (c *complianceCalculator) applyEvent(e Event) {
 	switch {
 	case e.Kind == account.AuditGap:
-		v.addGap(account.AuditRecordGap{From: e.GapFrom, To: e.GapTo, Reason: account.AuditGapReason(e.Reason)})
+		c.addGap(account.AuditRecordGap{From: e.GapFrom, To: e.GapTo, Reason: account.AuditGapReason(e.Reason)})
 	case e.EntryType == "policy" && e.Before != nil:
-		v.policyChanges[e.EntryName] = append(v.policyChanges[e.EntryName], e)
+		c.policyChanges[e.EntryName] = append(c.policyChanges[e.EntryName], e)
 	case e.EntryType == "integration":
 		if e.Kind == account.AuditCreate {
-			delete(v.latestTimelineByName, e.EntryName)
+			delete(c.latestTimelineByName, e.EntryName)
 		}
-		v.addTo(v.ensureTimeline(e.EntryName), e)
+		c.addTo(c.ensureTimeline(e.EntryName), e)
 	}
 }
 
 // addEventNewerThanStatus processes an event from after the time of the statuses. It records a gap as usual. For an integration's event, it
 // turns off the comparison of credential_version: a status that was read late may already show the event's version, which would look like
 // missing events.
-func (v *complianceCalculator) addEventNewerThanStatus(e Event) {
-	if t := v.latestTimelineByName[e.EntryName]; e.Kind == account.AuditGap {
-		v.applyEvent(e)
+func (c *complianceCalculator) addEventNewerThanStatus(e Event) {
+	if t := c.latestTimelineByName[e.EntryName]; e.Kind == account.AuditGap {
+		c.applyEvent(e)
 	} else if t != nil && e.EntryType == "integration" {
 		t.credentialVersion = 0
 	}
 }
 
-func (v *complianceCalculator) addGap(gap account.AuditRecordGap) {
-	if gap.From.Before(v.period.To) && !gap.To.Before(v.period.From) {
-		v.gaps = v.gaps.with(gap)
+func (c *complianceCalculator) addGap(gap account.AuditRecordGap) {
+	if gap.From.Before(c.period.To) && !gap.To.Before(c.period.From) {
+		c.gaps = c.gaps.with(gap)
 	}
 }
 
 // recordVersionGap records a gap if credential_version has grown by more than allowedGrowth since the last event.
-func (v *complianceCalculator) recordVersionGap(t *integrationAuditTimeline, version, allowedGrowth int64, at time.Time) {
+func (c *complianceCalculator) recordVersionGap(t *integrationAuditTimeline, version, allowedGrowth int64, at time.Time) {
 	if t.credentialVersion > 0 && version > t.credentialVersion+allowedGrowth {
-		v.addGap(account.AuditRecordGap{From: t.credentialVersionSeenAt, To: at, Reason: account.GapEventsMissing})
+		c.addGap(account.AuditRecordGap{From: t.credentialVersionSeenAt, To: at, Reason: account.GapEventsMissing})
 	}
 	if version > 0 {
 		t.credentialVersion = version
@@ -144,30 +144,30 @@ func (v *complianceCalculator) recordVersionGap(t *integrationAuditTimeline, ver
 }
 
 // addTo applies an integration's event to the timeline t, and then to the row of the user that the event names.
-func (v *complianceCalculator) addTo(t *integrationAuditTimeline, e Event) {
+func (c *complianceCalculator) addTo(t *integrationAuditTimeline, e Event) {
 	switch e.Kind {
 	case account.AuditCreate:
 		t.startFromCreationEvent(e)
 	case account.AuditChange, account.AuditRotation, account.AuditDelete:
-		v.addChange(t, e)
+		c.addChange(t, e)
 	default: // other kinds change no stored password
-		v.ensureUserRow(t, e)
+		c.ensureUserRow(t, e)
 	}
 
 	if r := t.findLatestRow(e.Username); r != nil {
-		v.addToRow(r, e)
+		c.addToRow(r, e)
 	}
 }
 
 // ensureUserRow adds a row for the user that an event names, if the user has none and the event lists the integration's users or records a
 // change of roles. For an invalidation that lists the users, it always judges the time up to the event.
-func (v *complianceCalculator) ensureUserRow(t *integrationAuditTimeline, e Event) {
+func (c *complianceCalculator) ensureUserRow(t *integrationAuditTimeline, e Event) {
 	hasRow := t.findLatestRow(e.Username) != nil
 	listsUsers := e.Before != nil && len(e.Before.Users) > 0
 
 	switch {
 	case listsUsers && (!hasRow || e.Kind == account.AuditInvalidation):
-		v.applyFactsAndJudge(t, e.Before, "", e.Time)
+		c.applyFactsAndJudge(t, e.Before, "", e.Time)
 	case e.Kind == account.AuditRoles && !hasRow:
 		t.username = cmp.Or(t.username, e.Username)
 		t.updateActiveUsers(t.factsPerUser(nil, e.Username))
@@ -176,7 +176,7 @@ func (v *complianceCalculator) ensureUserRow(t *integrationAuditTimeline, e Even
 
 // addToRow updates a user's row with an event. It records whether the user's old password was invalidated or forgotten, and counts the
 // rotations and role changes that lie in the period.
-func (v *complianceCalculator) addToRow(r *userRowBuilder, e Event) {
+func (c *complianceCalculator) addToRow(r *userRowBuilder, e Event) {
 	switch {
 	case e.Kind == account.AuditInvalidation:
 		r.setInvalidated(e.Result == account.ResultVerified)
@@ -184,7 +184,7 @@ func (v *complianceCalculator) addToRow(r *userRowBuilder, e Event) {
 		r.setInvalidated(e.Values["password_invalidated"] != "false" && !e.changes("password", "username"))
 	case e.changes("password_forgotten"):
 		r.lastPasswordSetAt = time.Time{} // an operator has stated that the retired password was made unusable in another way
-	case !v.period.contains(e.Time):
+	case !c.period.contains(e.Time):
 	case e.Kind == account.AuditRotation && e.Result == account.ResultRotated:
 		r.Rotations++
 	case e.Kind == account.AuditRotation && e.Result == account.ResultFailed:
@@ -196,14 +196,14 @@ func (v *complianceCalculator) addToRow(r *userRowBuilder, e Event) {
 
 // addChange processes the event of a change, a rotation or a deletion. It evaluates compliance up to the event, and then applies the event to
 // the timeline.
-func (v *complianceCalculator) addChange(t *integrationAuditTimeline, e Event) {
+func (c *complianceCalculator) addChange(t *integrationAuditTimeline, e Event) {
 	// Only a new password or user raises credential_version, and only by one. Any other increase shows that events are missing.
 	version, _ := e.CredentialVersion.Int64() // zero if the event has none
 	var allowedGrowth int64
 	if e.Kind == account.AuditRotation || e.changes("password", "username") {
 		allowedGrowth = 1
 	}
-	v.recordVersionGap(t, version, allowedGrowth, e.Time)
+	c.recordVersionGap(t, version, allowedGrowth, e.Time)
 
 	// If the earlier user name or URL is unknown, take it from the event, unless the event changed it.
 	if t.username == "" && !e.changes("username") {
@@ -217,7 +217,7 @@ func (v *complianceCalculator) addChange(t *integrationAuditTimeline, e Event) {
 	if e.Kind == account.AuditRotation {
 		rotatedUser = e.Username
 	}
-	v.applyFactsAndJudge(t, e.Before, rotatedUser, e.Time)
+	c.applyFactsAndJudge(t, e.Before, rotatedUser, e.Time)
 	t.apply(e)
 
 	// Events that earlier releases of the engine wrote name only the current user. After a change of users, keep only that one.
@@ -232,11 +232,11 @@ func (v *complianceCalculator) addChange(t *integrationAuditTimeline, e Event) {
 
 // applyFactsAndJudge evaluates compliance for the interval [t.judgedUntil, until], where facts describe the end of the interval and may be
 // nil. It splits the interval at each policy change, so that each part is checked against the limits in effect at the time.
-func (v *complianceCalculator) applyFactsAndJudge(t *integrationAuditTimeline, facts *account.PasswordAuditFacts, rotated string, until time.Time) {
+func (c *complianceCalculator) applyFactsAndJudge(t *integrationAuditTimeline, facts *account.PasswordAuditFacts, rotated string, until time.Time) {
 	users := t.factsPerUser(facts, rotated)
 	t.updateActiveUsers(users)
 	if facts == nil {
-		v.judge(t, nil, until)
+		c.judge(t, nil, until)
 		return
 	}
 
@@ -246,32 +246,32 @@ func (v *complianceCalculator) applyFactsAndJudge(t *integrationAuditTimeline, f
 		r.Policy = facts.Policy
 	}
 
-	for _, change := range v.policyChanges[facts.Policy] {
+	for _, change := range c.policyChanges[facts.Policy] {
 		if change.Time.After(t.judgedUntil) {
-			v.judge(t, change.Before, change.Time)
+			c.judge(t, change.Before, change.Time)
 		}
 	}
-	v.judge(t, &account.PasswordAuditFacts{RotationSchedule: facts.RotationSchedule, MaxAgeSeconds: usePerUserMaxAge}, until)
+	c.judge(t, &account.PasswordAuditFacts{RotationSchedule: facts.RotationSchedule, MaxAgeSeconds: usePerUserMaxAge}, until)
 }
 
 // usePerUserMaxAge, as a policy's MaxAgeSeconds, tells judge to take the age limit from the facts about each user.
 const usePerUserMaxAge = -1
 
 // finish returns the inventory's rows, ordered by name. Call it after the last event has been added.
-func (v *complianceCalculator) finish(mount estate.Mount, now time.Time) []User {
+func (c *complianceCalculator) finish(mount estate.Mount, now time.Time) []User {
 	for _, status := range mount.Statuses {
-		v.addStatus(v.ensureTimeline(status.Name), status, now)
+		c.addStatus(c.ensureTimeline(status.Name), status, now)
 	}
 
 	var users []User
-	for _, t := range v.timelines {
+	for _, t := range c.timelines {
 		if len(t.userRows) == 0 { // the integration was created, and then vanished without an event
 			t.updateActiveUsers(t.factsPerUser(nil, ""))
 		}
 		first := len(users)
 		for _, r := range t.userRows {
 			r.Mount = mount.Path
-			if v.setComplianceVerdict(t, r) {
+			if c.setComplianceVerdict(t, r) {
 				users = append(users, r.User)
 			}
 		}
@@ -306,27 +306,27 @@ func mergeStandbyVerdict(rows []User) {
 }
 
 // setComplianceVerdict gives a row its verdict, and reports whether the integration had the user during the period.
-func (v *complianceCalculator) setComplianceVerdict(t *integrationAuditTimeline, r *userRowBuilder) bool {
+func (c *complianceCalculator) setComplianceVerdict(t *integrationAuditTimeline, r *userRowBuilder) bool {
 	r.IntegrationCreatedAt = t.created
 	r.IntegrationDeletedAt = t.deleted
-	r.CompleteSince = v.auditCompleteSince
-	r.JudgedFrom = clock.Later(r.joinedIntegrationAt, v.period.From)
-	r.JudgedTo = clock.Earlier(cmp.Or(r.LeftIntegrationAt, t.deleted, v.period.To), v.period.To)
+	r.CompleteSince = c.auditCompleteSince
+	r.JudgedFrom = clock.Later(r.joinedIntegrationAt, c.period.From)
+	r.JudgedTo = clock.Earlier(cmp.Or(r.LeftIntegrationAt, t.deleted, c.period.To), c.period.To)
 	vanished := !t.existsAtExport && t.deleted.IsZero()
-	if r.JudgedFrom.Before(v.auditCompleteSince) || v.hasUnreadableEvent || vanished || v.gaps.overlap(r.JudgedFrom, r.JudgedTo) {
+	if r.JudgedFrom.Before(c.auditCompleteSince) || c.hasUnreadableEvent || vanished || c.gaps.overlap(r.JudgedFrom, r.JudgedTo) {
 		r.ComplianceReason = graver(r.ComplianceReason, RecordIncomplete)
 	}
 
 	r.judgeAndUntrackPassword()
 	r.ComplianceReason = cmp.Or(r.ComplianceReason, RecordIncomplete)
 	r.Compliance = r.ComplianceReason.Verdict()
-	return v.period.contains(r.JudgedFrom) && !r.JudgedTo.Before(v.period.From)
+	return c.period.contains(r.JudgedFrom) && !r.JudgedTo.Before(c.period.From)
 }
 
 // addStatus evaluates compliance from an integration's last event until now, and copies its status into the rows of its present users.
-func (v *complianceCalculator) addStatus(t *integrationAuditTimeline, status estate.Status, now time.Time) {
-	v.recordVersionGap(t, status.CredentialVersion, 0, now)
-	v.applyFactsAndJudge(t, v.factsOf(status), "", now)
+func (c *complianceCalculator) addStatus(t *integrationAuditTimeline, status estate.Status, now time.Time) {
+	c.recordVersionGap(t, status.CredentialVersion, 0, now)
+	c.applyFactsAndJudge(t, c.factsOf(status), "", now)
 	t.existsAtExport = true
 	t.deleted = time.Time{} // the integration still exists, so any delete event came from an interrupted deletion
 
@@ -346,10 +346,10 @@ func (v *complianceCalculator) addStatus(t *integrationAuditTimeline, status est
 }
 
 // factsOf converts a status to the facts that an audit event would carry, so that both can be evaluated in the same way.
-func (v *complianceCalculator) factsOf(status estate.Status) *account.PasswordAuditFacts {
+func (c *complianceCalculator) factsOf(status estate.Status) *account.PasswordAuditFacts {
 	facts := &account.PasswordAuditFacts{
 		Policy:           status.Policy,
-		RotationSchedule: v.schedules[status.Policy],
+		RotationSchedule: c.schedules[status.Policy],
 		ServerURL:        status.ServerURL,
 		Users:            status.Users,
 	}

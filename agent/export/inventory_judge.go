@@ -12,7 +12,7 @@ import (
 
 // judge evaluates compliance for the interval [t.judgedUntil, until], and advances t.judgedUntil. The limits are those that the policy had in
 // the interval, or nil if they are unknown.
-func (v *complianceCalculator) judge(t *integrationAuditTimeline, limits *account.PasswordAuditFacts, until time.Time) {
+func (c *complianceCalculator) judge(t *integrationAuditTimeline, limits *account.PasswordAuditFacts, until time.Time) {
 	if limits != nil && limits.RotationSchedule != t.schedule {
 		t.schedule = limits.RotationSchedule
 		t.scheduleStart = t.judgedUntil
@@ -20,16 +20,16 @@ func (v *complianceCalculator) judge(t *integrationAuditTimeline, limits *accoun
 
 	// Each row gets the last URL that the pod had in the period. If none is known, it gets the first URL known after the period.
 	for _, r := range t.activeUserRows {
-		if t.judgedUntil.Before(v.period.To) || r.ServerURL == "" {
+		if t.judgedUntil.Before(c.period.To) || r.ServerURL == "" {
 			r.ServerURL = t.serverURL
 		}
 	}
 
 	// Evaluate only the part of the interval that is within the period and for which the audit record is complete.
-	start := clock.Later(t.judgedUntil, clock.Later(v.period.From, v.auditCompleteSince))
-	end := clock.Earlier(until, v.period.To)
+	start := clock.Later(t.judgedUntil, clock.Later(c.period.From, c.auditCompleteSince))
+	end := clock.Earlier(until, c.period.To)
 	t.judgedUntil = until
-	if end.Before(start) || !start.Before(v.period.To) {
+	if end.Before(start) || !start.Before(c.period.To) {
 		return
 	}
 
@@ -49,19 +49,19 @@ func (v *complianceCalculator) judge(t *integrationAuditTimeline, limits *accoun
 			maxAge = r.password.MaxAgeSeconds
 		}
 		r.recordPolicyLimitsUntil(end, maxAge, schedule)
-		r.ComplianceReason = graver(r.ComplianceReason, v.judgeSchedule(t, end))
+		r.ComplianceReason = graver(r.ComplianceReason, c.judgeSchedule(t, end))
 	}
 }
 
 // judgeSchedule compares the time for which applications have had the current password with the rotation schedule.
-func (v *complianceCalculator) judgeSchedule(t *integrationAuditTimeline, end time.Time) ComplianceReason {
+func (c *complianceCalculator) judgeSchedule(t *integrationAuditTimeline, end time.Time) ComplianceReason {
 	p := t.activeUserRows[0].password
 	// Earlier releases did not record FirstStoredAt. Without it, estimate since when applications have had the password.
 	since := cmp.Or(p.FirstStoredAt, clock.Later(p.SetTime, t.passwordServedSince))
 	switch {
 	case p.SetTime.IsZero() || p.Retired || p.ClientSecret || t.schedule == account.RotationSchedule{}:
 		return NoPassword // no schedule applies; the least serious reason leaves the row's verdict unchanged
-	case overdue(t.schedule, t.scheduleStart, clock.Later(since, v.auditCompleteSince), end):
+	case overdue(t.schedule, t.scheduleStart, clock.Later(since, c.auditCompleteSince), end):
 		return RotationOverdue
 	case overdue(t.schedule, t.scheduleStart, since, end): // looks overdue, but the audit record starts too late to prove it
 		return RecordIncomplete

@@ -41,11 +41,11 @@ func readIntegrationSettings(ctx context.Context, e *engine.Client, s estate.Sta
 	return settings, err
 }
 
-func (e integrationSettings) usernames() []string {
-	if e.Standby == "" {
-		return []string{e.Username}
+func (s integrationSettings) usernames() []string {
+	if s.Standby == "" {
+		return []string{s.Username}
 	}
-	return []string{e.Username, e.Standby}
+	return []string{s.Username, s.Standby}
 }
 
 // rotatingAccount returns the account whose password a rotation changes: the standby of a pair, or else the only account.

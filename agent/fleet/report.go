@@ -221,20 +221,20 @@ type textGroup struct {
 
 // add records that the result with the given name has text. The pattern is the text without what is specific to that result. Texts with the
 // same pattern share one entry, which shows the pattern if they differ.
-func (s *textGroups) add(text, pattern, name string) {
+func (g *textGroups) add(text, pattern, name string) {
 	if text == "" {
 		return
 	}
-	if s.byPattern == nil {
-		s.byPattern = map[string]*textGroup{}
+	if g.byPattern == nil {
+		g.byPattern = map[string]*textGroup{}
 	}
 
-	shared := s.byPattern[pattern]
+	shared := g.byPattern[pattern]
 	switch {
 	case shared == nil:
 		shared = &textGroup{text: text}
-		s.inOrderAdded = append(s.inOrderAdded, shared)
-		s.byPattern[pattern] = shared
+		g.inOrderAdded = append(g.inOrderAdded, shared)
+		g.byPattern[pattern] = shared
 	case shared.text != text:
 		shared.text = pattern
 	}

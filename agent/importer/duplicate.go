@@ -20,12 +20,12 @@ func newSourceLogin(field, username, pod string, passwords ...secret.Value) sour
 	return sourceLogin{field, secret.New(string(account.IDOf(normalizeUsername(username), ""))), secret.New(pod), passwords}
 }
 
-// contradicts reports whether m may be for the same pod as other, but lacks the password of other. Both must have the same user name, and
+// contradicts reports whether l may be for the same pod as other, but lacks the password of other. Both must have the same user name, and
 // other must have exactly one password.
-func (m sourceLogin) contradicts(other sourceLogin) bool {
+func (l sourceLogin) contradicts(other sourceLogin) bool {
 	password := other.passwords[0].Reveal()
-	samePod := m.pod.Reveal() == "" || m.pod.Reveal() == other.pod.Reveal()
-	return samePod && !slices.ContainsFunc(m.passwords, func(p secret.Value) bool { return p.Reveal() == password })
+	samePod := l.pod.Reveal() == "" || l.pod.Reveal() == other.pod.Reveal()
+	return samePod && !slices.ContainsFunc(l.passwords, func(p secret.Value) bool { return p.Reveal() == password })
 }
 
 // markDuplicates sets Err on each user that repeats an earlier account. If rows give different passwords for one account, all of them

@@ -168,55 +168,55 @@ func newNameAllocator(mount estate.Mount, users []User) *nameAllocator {
 }
 
 // claim reserves the name of a user that would be created, or returns why the user cannot have it.
-func (l *nameAllocator) claim(u User) error {
+func (a *nameAllocator) claim(u User) error {
 	key := strings.ToLower(u.integrationName())
-	_, exists := l.missingFromSource[u.integrationName()]
+	_, exists := a.missingFromSource[u.integrationName()]
 	switch {
 	case u.hostDisallowed:
 		return u.errorf(fieldURL, "is not among the mount's allowed_hosts: if it is a pod, ask an administrator to write the whole list with it")
 	case u.nameErr != nil:
 		return u.nameErr
-	case exists, l.missingFromSource[u.legacyIntegrationName.Reveal()]:
+	case exists, a.missingFromSource[u.legacyIntegrationName.Reveal()]:
 		// The name without transliteration counts too. An older agent may have imported this row under that name, and the integration's
 		// user or pod may have been replaced since.
-		return l.errTaken(u)
-	case l.storedNamesByLowercase[key] != "":
-		return u.errorf(fieldName, "differs only in letter case from that of the integration %s: %s", l.storedNamesByLowercase[key], l.uniqueNameAdvice())
-	case l.claimantsByName[key] != "":
-		return u.errorf(fieldName, "is a duplicate of %s: %s", l.claimantsByName[key], l.uniqueNameAdvice())
+		return a.errTaken(u)
+	case a.storedNamesByLowercase[key] != "":
+		return u.errorf(fieldName, "differs only in letter case from that of the integration %s: %s", a.storedNamesByLowercase[key], a.uniqueNameAdvice())
+	case a.claimantsByName[key] != "":
+		return u.errorf(fieldName, "is a duplicate of %s: %s", a.claimantsByName[key], a.uniqueNameAdvice())
 	}
 
-	l.claimantsByName[key] = u.Where
+	a.claimantsByName[key] = u.Where
 	return nil
 }
 
 // hasDuplicateName reports whether another user of the source has the same name as u.
-func (l *nameAllocator) hasDuplicateName(u User) bool {
-	return l.userCountsByName[strings.ToLower(u.integrationName())] > 1
+func (a *nameAllocator) hasDuplicateName(u User) bool {
+	return a.userCountsByName[strings.ToLower(u.integrationName())] > 1
 }
 
 // release frees the name that u has claimed, so that a later user can have it.
-func (l *nameAllocator) release(u User) {
-	delete(l.claimantsByName, strings.ToLower(u.integrationName()))
+func (a *nameAllocator) release(u User) {
+	delete(a.claimantsByName, strings.ToLower(u.integrationName()))
 }
 
 // errTaken returns the error for a user whose name belongs to a stored integration.
-func (l *nameAllocator) errTaken(u User) error {
+func (a *nameAllocator) errTaken(u User) error {
 	return u.errorf(fieldName, "belongs to an integration with another user or pod: "+
-		"if the pod moved, correct server_url, or else %s", l.uniqueNameAdvice())
+		"if the pod moved, correct server_url, or else %s", a.uniqueNameAdvice())
 }
 
 // buildUniqueNameAdvice returns advice on how to make the names unique. It suggests the first --name template that gives every user a distinct
 // name, or else naming the user by hand.
-func (l *nameAllocator) buildUniqueNameAdvice() string {
+func (a *nameAllocator) buildUniqueNameAdvice() string {
 	for _, template := range []string{"{username}", "{pod}-{username}", "{name}-{username}"} {
 		seen := map[string]bool{}
-		clashes := slices.ContainsFunc(l.users, func(u User) bool {
+		clashes := slices.ContainsFunc(a.users, func(u User) bool {
 			if u.Err != nil || u.hostDisallowed {
 				return false
 			}
 			name := strings.ToLower(u.parts.expand(template))
-			taken := seen[name] || l.missingFromSource[l.storedNamesByLowercase[name]] || hasNonLatinLetters(u.get(fieldUsername))
+			taken := seen[name] || a.missingFromSource[a.storedNamesByLowercase[name]] || hasNonLatinLetters(u.get(fieldUsername))
 			seen[name] = true
 			return taken
 		})

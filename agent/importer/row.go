@@ -168,11 +168,11 @@ type suspectRowRange struct {
 	lastOddQuoteRow                 int // the file's last row with an odd number of quotes; computed once, at the first broken cell
 }
 
-func (d suspectRowRange) errorIfContains(row int) error {
-	if row > d.lastRow {
+func (r suspectRowRange) errorIfContains(row int) error {
+	if row > r.lastRow {
 		return nil
 	}
-	return fmt.Errorf("may be a line of the cell in row %d, %s, whose quotes do not match: correct that cell", d.brokenCellRow, columnName(d.brokenCellColumn))
+	return fmt.Errorf("may be a line of the cell in row %d, %s, whose quotes do not match: correct that cell", r.brokenCellRow, columnName(r.brokenCellColumn))
 }
 
 // markSuspectRows records which later rows may really be lines of a cell with unbalanced quotes. That cell is in the given column of the

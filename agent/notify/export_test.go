@@ -12,13 +12,13 @@ import (
 type Queue = retryState
 
 // Next exports retryState.next.
-func (q retryState) Next(pending []receiver.Message, now time.Time) (receiver.Message, bool, time.Duration) {
-	return q.next(pending, now)
+func (s retryState) Next(pending []receiver.Message, now time.Time) (receiver.Message, bool, time.Duration) {
+	return s.next(pending, now)
 }
 
 // After exports retryState.afterAttempt.
-func (q retryState) After(id string, err error, now time.Time, draw float64) (retryState, bool) {
-	return q.afterAttempt(id, err, now, draw)
+func (s retryState) After(id string, err error, now time.Time, draw float64) (retryState, bool) {
+	return s.afterAttempt(id, err, now, draw)
 }
 
 // With exports Outbox.withMessages.

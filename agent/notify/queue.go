@@ -47,24 +47,24 @@ type messageBackoff struct {
 }
 
 // hasPriorityOver orders retries: fewer failures first, then the earlier due time.
-func (r messageBackoff) hasPriorityOver(other messageBackoff) bool {
-	if r.failures != other.failures {
-		return r.failures < other.failures
+func (b messageBackoff) hasPriorityOver(other messageBackoff) bool {
+	if b.failures != other.failures {
+		return b.failures < other.failures
 	}
-	return r.nextAttemptAt.Before(other.nextAttemptAt)
+	return b.nextAttemptAt.Before(other.nextAttemptAt)
 }
 
 // next returns the message to send now. If no message is due, wait is the time until one is, or zero if nothing is pending. New messages go
 // before retries. Messages about the same incident keep their order, because an alert would stay open if its end arrived before its
 // announcement.
-func (q retryState) next(pending []receiver.Message, now time.Time) (m receiver.Message, found bool, wait time.Duration) {
+func (s retryState) next(pending []receiver.Message, now time.Time) (m receiver.Message, found bool, wait time.Duration) {
 	var soonest time.Time   // when the first message that has to wait is due
 	var best messageBackoff // the state of m, the retry that goes first among those that are due
 	for queued := range firstOfEachKey(pending) {
-		r, failed := q.retries[queued.ID]
-		due := q.noSendBefore
+		r, failed := s.retries[queued.ID]
+		due := s.noSendBefore
 		if failed {
-			due = latest(q.noSendBefore, q.noRetryBefore, r.nextAttemptAt)
+			due = latest(s.noSendBefore, s.noRetryBefore, r.nextAttemptAt)
 		}
 
 		delayCancelled := r.nextAttemptAt.IsZero() // another message has been delivered since it failed
@@ -101,10 +101,10 @@ func firstOfEachKey(pending []receiver.Message) iter.Seq[receiver.Message] {
 
 // afterAttempt returns the retry state updated with a delivery's result, and whether to log that result. The random argument, from 0 to 1,
 // adds jitter.
-func (q retryState) afterAttempt(id string, err error, now time.Time, random float64) (next retryState, shouldLog bool) {
-	r, failedBefore := q.retries[id]
+func (s retryState) afterAttempt(id string, err error, now time.Time, random float64) (next retryState, shouldLog bool) {
+	r, failedBefore := s.retries[id]
 	if err == nil {
-		return q.afterSuccess(id), q.failureLogged || r.failureLogged
+		return s.afterSuccess(id), s.failureLogged || r.failureLogged
 	}
 
 	var permanent bool
@@ -115,12 +115,12 @@ func (q retryState) afterAttempt(id string, err error, now time.Time, random flo
 	}
 
 	// A refusal is logged for each message, up to a limit. Transient failures are logged once, until a delivery succeeds.
-	next = q
+	next = s
 	if permanent {
-		shouldLog = !failedBefore && q.loggedFailureCount() < maxLoggedRefusals
+		shouldLog = !failedBefore && s.loggedFailureCount() < maxLoggedRefusals
 	} else {
-		shouldLog = !failedBefore && !q.failureLogged
-		next.failureLogged = q.failureLogged || shouldLog
+		shouldLog = !failedBefore && !s.failureLogged
+		next.failureLogged = s.failureLogged || shouldLog
 	}
 
 	r.failures = min(r.failures+1, failuresAtMaxDelay)
@@ -129,7 +129,7 @@ func (q retryState) afterAttempt(id string, err error, now time.Time, random flo
 	r.failureLogged = r.failureLogged || shouldLog
 
 	next.retries = map[string]messageBackoff{}
-	maps.Copy(next.retries, q.retries)
+	maps.Copy(next.retries, s.retries)
 	next.retries[id] = r
 
 	// Every failure pauses the receiver's other messages briefly, and delays their retries.
@@ -140,17 +140,17 @@ func (q retryState) afterAttempt(id string, err error, now time.Time, random flo
 
 // minFailuresPerMessage returns the lowest failure count among the failed messages. If even the lowest count is high, all of
 // these messages keep failing, so the receiver is probably down.
-func (q retryState) minFailuresPerMessage() int {
+func (s retryState) minFailuresPerMessage() int {
 	least := failuresAtMaxDelay
-	for _, r := range q.retries {
+	for _, r := range s.retries {
 		least = min(least, r.failures)
 	}
 	return least
 }
 
 // loggedFailureCount returns the number of pending messages whose failure has been logged.
-func (q retryState) loggedFailureCount() (count int) {
-	for _, r := range q.retries {
+func (s retryState) loggedFailureCount() (count int) {
+	for _, r := range s.retries {
 		if r.failureLogged {
 			count++
 		}
@@ -160,9 +160,9 @@ func (q retryState) loggedFailureCount() (count int) {
 
 // afterSuccess returns the retry state after a successful delivery. The receiver works again, so the retry delays of the other messages are
 // cancelled, at most once for each message.
-func (q retryState) afterSuccess(id string) retryState {
+func (s retryState) afterSuccess(id string) retryState {
 	next := retryState{retries: map[string]messageBackoff{}}
-	for other, r := range q.retries {
+	for other, r := range s.retries {
 		if other == id {
 			continue
 		}
@@ -176,17 +176,17 @@ func (q retryState) afterSuccess(id string) retryState {
 }
 
 // prune drops the retry state of messages that are no longer pending.
-func (q retryState) prune(pending []receiver.Message) retryState {
-	if len(q.retries) == 0 {
-		return q
+func (s retryState) prune(pending []receiver.Message) retryState {
+	if len(s.retries) == 0 {
+		return s
 	}
 	queued := map[string]bool{}
 	for _, m := range pending {
 		queued[m.ID] = true
 	}
-	q.retries = maps.Clone(q.retries)
-	maps.DeleteFunc(q.retries, func(id string, _ messageBackoff) bool { return !queued[id] })
-	return q
+	s.retries = maps.Clone(s.retries)
+	maps.DeleteFunc(s.retries, func(id string, _ messageBackoff) bool { return !queued[id] })
+	return s
 }
 
 func latest(times ...time.Time) time.Time { return slices.MaxFunc(times, time.Time.Compare) }

@@ -60,12 +60,12 @@ func (n *Notifier) requestWrite(urgent bool) {
 }
 
 // markUnstored marks messages as not yet stored.
-func (s *writeTracker) markUnstored(receiver string, messages []receiver.Message, now time.Time) {
-	if len(messages) > 0 && s.unstoredByReceiver[receiver] == nil {
-		s.unstoredByReceiver[receiver] = map[string]messageAwaitingWrite{}
+func (t *writeTracker) markUnstored(receiver string, messages []receiver.Message, now time.Time) {
+	if len(messages) > 0 && t.unstoredByReceiver[receiver] == nil {
+		t.unstoredByReceiver[receiver] = map[string]messageAwaitingWrite{}
 	}
 	for _, m := range messages {
-		s.unstoredByReceiver[receiver][m.ID] = messageAwaitingWrite{firstStateVersion: s.requestedVersion, queuedAt: now}
+		t.unstoredByReceiver[receiver][m.ID] = messageAwaitingWrite{firstStateVersion: t.requestedVersion, queuedAt: now}
 	}
 }
 
@@ -119,8 +119,8 @@ func (n *Notifier) saveState() {
 }
 
 // markStored records that all messages queued up to the given state version are on disk.
-func (s *writeTracker) markStored(version int64) {
-	for _, messages := range s.unstoredByReceiver {
+func (t *writeTracker) markStored(version int64) {
+	for _, messages := range t.unstoredByReceiver {
 		for id, queued := range messages {
 			if queued.firstStateVersion <= version {
 				delete(messages, id)

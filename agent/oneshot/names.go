@@ -57,16 +57,16 @@ func CorrectIntegrationNameCase(ctx context.Context, e Engine, mounts, texts []s
 	return texts
 }
 
-// Find returns the integrations that have exactly this name, or else those whose names differ only in letter case. An empty n.Mount
+// Find returns the integrations that have exactly this name, or else those whose names differ only in letter case. An empty r.Mount
 // stands for every mount.
-func (n IntegrationRef) Find(statuses []estate.Status) []IntegrationRef {
+func (r IntegrationRef) Find(statuses []estate.Status) []IntegrationRef {
 	var exact, similar []IntegrationRef
 	for _, s := range statuses {
 		switch {
-		case n.Mount != "" && n.Mount != s.Mount:
-		case s.Name == n.Name:
+		case r.Mount != "" && r.Mount != s.Mount:
+		case s.Name == r.Name:
 			exact = append(exact, IntegrationRef{s.Mount, s.Name})
-		case strings.EqualFold(s.Name, n.Name):
+		case strings.EqualFold(s.Name, r.Name):
 			similar = append(similar, IntegrationRef{s.Mount, s.Name})
 		}
 	}

@@ -25,16 +25,16 @@ type ReceiverTestResults struct {
 }
 
 // ExitCode returns ExitOK if every receiver accepted its message, and otherwise ExitUnknown.
-func (d ReceiverTestResults) ExitCode() int {
-	if d.deliveredCount() < len(d.All) {
+func (r ReceiverTestResults) ExitCode() int {
+	if r.deliveredCount() < len(r.All) {
 		return ExitUnknown
 	}
 	return ExitOK
 }
 
-func (d ReceiverTestResults) deliveredCount() int {
+func (r ReceiverTestResults) deliveredCount() int {
 	n := 0
-	for _, delivery := range d.All {
+	for _, delivery := range r.All {
 		if delivery.Delivered {
 			n++
 		}
@@ -43,21 +43,21 @@ func (d ReceiverTestResults) deliveredCount() int {
 }
 
 // Write writes the result of each receiver in format f.
-func (d ReceiverTestResults) Write(w io.Writer, f Format) error {
+func (r ReceiverTestResults) Write(w io.Writer, f Format) error {
 	if f == JSON {
 		return writeJSON(w, struct {
 			Schema    string               `json:"schema"`
 			Generated string               `json:"generated_time"`
 			Receivers []ReceiverTestResult `json:"receivers"`
-		}{NotifyTestSchema, formatRFC3339(d.Now), d.All})
+		}{NotifyTestSchema, formatRFC3339(r.Now), r.All})
 	}
 
 	var text strings.Builder
 	if f == Nagios {
-		fmt.Fprintf(&text, "%s - %d of %d receivers accepted a test message\n", nagiosStatusPrefix(d.ExitCode()), d.deliveredCount(), len(d.All))
+		fmt.Fprintf(&text, "%s - %d of %d receivers accepted a test message\n", nagiosStatusPrefix(r.ExitCode()), r.deliveredCount(), len(r.All))
 	}
 
-	for _, delivery := range d.All {
+	for _, delivery := range r.All {
 		result := "delivered"
 		if !delivery.Delivered {
 			result = "not delivered: " + printableLine(delivery.ErrorMessage)

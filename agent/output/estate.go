@@ -52,57 +52,57 @@ type Style struct {
 }
 
 // Write writes the statuses in format f.
-func (e StatusView) Write(w io.Writer, f Format, style Style) error {
+func (v StatusView) Write(w io.Writer, f Format, style Style) error {
 	switch f {
 	case JSON:
-		return e.writeJSON(w)
+		return v.writeJSON(w)
 	case Nagios:
-		return e.writeNagios(w, nil)
+		return v.writeNagios(w, nil)
 	case Text:
 	}
-	return e.writeText(w, style)
+	return v.writeText(w, style)
 }
 
 // ExitCode returns the exit code for the worst severity.
-func (e StatusView) ExitCode() int { return exitCodeOf(e.severity()) }
+func (v StatusView) ExitCode() int { return exitCodeOf(v.severity()) }
 
 // severity returns the worst severity. If a request failed, it returns "unknown" in place of "ok" or "warning", because the status
 // that could not be read may be critical.
-func (e StatusView) severity() account.Severity {
-	if len(e.CriticalReminders) > 0 {
+func (v StatusView) severity() account.Severity {
+	if len(v.CriticalReminders) > 0 {
 		return account.SeverityCritical
 	}
 
-	worst := estate.Worst(e.Statuses)
-	if e.ServicesSetExitCode {
-		worst = estate.Worst(e.Statuses, e.TroubledServices...)
+	worst := estate.Worst(v.Statuses)
+	if v.ServicesSetExitCode {
+		worst = estate.Worst(v.Statuses, v.TroubledServices...)
 	}
 
-	if len(e.Faults) > 0 && worst != account.SeverityCritical {
+	if len(v.Faults) > 0 && worst != account.SeverityCritical {
 		return account.SeverityUnknown
 	}
 	return worst
 }
 
 // label returns an integration's name in the form that commands accept: NAME, or MOUNT/NAME if there are several mounts.
-func (e StatusView) label(mount, name string) string {
-	if e.severalMounts() && mount != "" {
+func (v StatusView) label(mount, name string) string {
+	if v.severalMounts() && mount != "" {
 		return printableLine(mount + "/" + name)
 	}
 	return printableLine(name)
 }
 
-func (e StatusView) severalMounts() bool {
-	if len(e.Mounts) > 0 {
-		return len(e.Mounts) > 1
+func (v StatusView) severalMounts() bool {
+	if len(v.Mounts) > 0 {
+		return len(v.Mounts) > 1
 	}
-	return slices.ContainsFunc(e.Statuses, func(s estate.Status) bool { return s.Mount != e.Statuses[0].Mount })
+	return slices.ContainsFunc(v.Statuses, func(s estate.Status) bool { return s.Mount != v.Statuses[0].Mount })
 }
 
 // tally counts the statuses by severity. An unrecognized severity counts as unknown.
-func (e StatusView) tally() map[account.Severity]int {
+func (v StatusView) tally() map[account.Severity]int {
 	counts := map[account.Severity]int{}
-	for _, status := range e.Statuses {
+	for _, status := range v.Statuses {
 		counts[estate.NormalizeSeverity(status.Severity)]++
 	}
 	return counts

@@ -35,16 +35,16 @@ type sharedProblemDocument struct {
 	Names    []string         `json:"names"`
 }
 
-func (e StatusView) writeJSON(w io.Writer) error {
+func (v StatusView) writeJSON(w io.Writer) error {
 	document := statusDocument{
 		Schema:          StatusSchema,
-		Generated:       formatRFC3339(e.Now),
+		Generated:       formatRFC3339(v.Now),
 		Integrations:    []map[string]json.RawMessage{},
-		Faults:          e.Faults,
-		ServiceProblems: e.TroubledServices,
+		Faults:          v.Faults,
+		ServiceProblems: v.TroubledServices,
 	}
 
-	for _, status := range e.Statuses {
+	for _, status := range v.Statuses {
 		integration, err := jsonFields(status)
 		if err != nil {
 			return err
@@ -53,7 +53,7 @@ func (e StatusView) writeJSON(w io.Writer) error {
 	}
 
 	// Only problems that several integrations share are listed apart.
-	for _, p := range estate.GroupProblems(e.Statuses) {
+	for _, p := range estate.GroupProblems(v.Statuses) {
 		if len(p) == 1 {
 			continue
 		}

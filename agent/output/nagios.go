@@ -30,41 +30,41 @@ const (
 )
 
 // writeNagios writes the summary line, followed by the services and problems, the failed requests, the caller's extra lines, and the notes.
-func (e StatusView) writeNagios(w io.Writer, more []string) error {
+func (v StatusView) writeNagios(w io.Writer, more []string) error {
 	var details []string
-	for _, s := range e.TroubledServices {
-		details = append(details, fmt.Sprintf("%s is %s (%s): %s", e.label(s.Mount, s.Path()), s.State, s.Severity, s.Message))
+	for _, s := range v.TroubledServices {
+		details = append(details, fmt.Sprintf("%s is %s (%s): %s", v.label(s.Mount, s.Path()), s.State, s.Severity, s.Message))
 		if s.RepairCommand != "" {
 			details = append(details, nagiosLine(explanationLine{text: s.RepairCommand, command: true}, s.Mount))
 		}
 	}
 
-	for _, p := range estate.GroupProblemsByCause(e.Statuses) {
+	for _, p := range estate.GroupProblemsByCause(v.Statuses) {
 		verb := "is"
 		if len(p) > 1 {
 			verb = "are"
 		}
 		var lines []string
-		for _, line := range e.explain(p) {
+		for _, line := range v.explain(p) {
 			lines = append(lines, nagiosLine(line, p[0].Mount, p[0].Name))
 		}
-		lines[0] = fmt.Sprintf("%s %s %s (%s, %s): %s", e.affectedIntegrationsText(p), verb, p[0].State, p[0].Severity, p[0].Reason, lines[0])
+		lines[0] = fmt.Sprintf("%s %s %s (%s, %s): %s", v.affectedIntegrationsText(p), verb, p[0].State, p[0].Severity, p[0].Reason, lines[0])
 		details = append(details, lines...)
 	}
 
-	for _, fault := range e.Faults {
-		details = append(details, e.faultText(fault))
+	for _, fault := range v.Faults {
+		details = append(details, v.faultText(fault))
 		if fault.RepairCommand != "" {
 			details = append(details, nagiosLine(explanationLine{text: fault.RepairCommand, command: true}, fault.Mount, fault.IntegrationName))
 		}
 	}
 
 	details = append(details, more...)
-	for _, note := range e.notes() {
+	for _, note := range v.notes() {
 		details = append(details, note.text)
 	}
 
-	first := fmt.Sprintf("%s - %s | %s\n", nagiosStatusPrefix(e.ExitCode()), clipBytes(nagiosText(e.nagiosSummaryText()), headlineBytes), e.perfData())
+	first := fmt.Sprintf("%s - %s | %s\n", nagiosStatusPrefix(v.ExitCode()), clipBytes(nagiosText(v.nagiosSummaryText()), headlineBytes), v.perfData())
 	_, err := io.WriteString(w, first+nagiosLongText(details, outputBytes-len(first)))
 	return err
 }
@@ -136,79 +136,79 @@ func nagiosStatusPrefix(code int) string {
 func nagiosText(text string) string { return strings.ReplaceAll(printableLine(text), "|", "/") }
 
 // nagiosSummaryText returns the text of the summary line: urgent expiries, problems, failed requests and services in trouble.
-func (e StatusView) nagiosSummaryText() string {
+func (v StatusView) nagiosSummaryText() string {
 	var parts []string
-	if len(e.CriticalReminders) > 0 {
-		parts = append(parts, fmt.Sprintf("%d expiring within %d days", len(e.CriticalReminders), estate.UrgentDays))
+	if len(v.CriticalReminders) > 0 {
+		parts = append(parts, fmt.Sprintf("%d expiring within %d days", len(v.CriticalReminders), estate.UrgentDays))
 	}
 
-	counts := e.tally()
+	counts := v.tally()
 	if problems := counts[account.SeverityCritical] + counts[account.SeverityWarning]; problems > 0 {
-		parts = append(parts, fmt.Sprintf("%d of %d with problems: %s", problems, len(e.Statuses), e.urgentNames(problems)))
+		parts = append(parts, fmt.Sprintf("%d of %d with problems: %s", problems, len(v.Statuses), v.urgentNames(problems)))
 	} else if unknown := counts[account.SeverityUnknown]; unknown > 0 {
-		parts = append(parts, fmt.Sprintf("%d of %d in an unknown state: %s", unknown, len(e.Statuses), e.urgentNames(unknown)))
+		parts = append(parts, fmt.Sprintf("%d of %d in an unknown state: %s", unknown, len(v.Statuses), v.urgentNames(unknown)))
 	}
 
-	if len(e.Faults) > 0 {
+	if len(v.Faults) > 0 {
 		what := "cannot be read: "
-		if e.Faults[0].CheckInconclusive {
+		if v.Faults[0].CheckInconclusive {
 			what = "not verified: "
 		}
-		parts = append(parts, what+e.faultText(e.Faults[0]))
+		parts = append(parts, what+v.faultText(v.Faults[0]))
 	}
 
 	switch {
-	case len(e.Faults) > 1:
-		parts = append(parts, fmt.Sprintf("and %d more", len(e.Faults)-1))
-	case len(parts) == 0 && len(e.Statuses) == 0:
+	case len(v.Faults) > 1:
+		parts = append(parts, fmt.Sprintf("and %d more", len(v.Faults)-1))
+	case len(parts) == 0 && len(v.Statuses) == 0:
 		parts = append(parts, "no integrations")
 	case len(parts) == 0:
-		parts = append(parts, fmt.Sprintf("%d of %d ok", len(e.Statuses), len(e.Statuses)))
+		parts = append(parts, fmt.Sprintf("%d of %d ok", len(v.Statuses), len(v.Statuses)))
 	}
 
-	if len(e.TroubledServices) > 0 {
-		parts = append(parts, "in trouble: "+e.troubledServiceNames(maxHeadlineNames))
+	if len(v.TroubledServices) > 0 {
+		parts = append(parts, "in trouble: "+v.troubledServiceNames(maxHeadlineNames))
 	}
 	return strings.Join(parts, "; ")
 }
 
 // urgentNames returns a short list of the n most urgent integrations and their states.
-func (e StatusView) urgentNames(n int) string {
+func (v StatusView) urgentNames(n int) string {
 	var names []string
-	for _, s := range estate.ByUrgency(e.Statuses)[:n] {
-		names = append(names, fmt.Sprintf("%s %s", e.label(s.Mount, s.Name), s.State))
+	for _, s := range estate.ByUrgency(v.Statuses)[:n] {
+		names = append(names, fmt.Sprintf("%s %s", v.label(s.Mount, s.Name), s.State))
 	}
 	return shortList(names, maxHeadlineNames)
 }
 
-func (e StatusView) faultText(f FailedRequest) string {
+func (v StatusView) faultText(f FailedRequest) string {
 	if f.IntegrationName == "" {
 		return printableLine(f.Mount) + ": " + printableLine(f.Message)
 	}
-	return e.label(f.Mount, f.IntegrationName) + ": " + printableLine(f.Message)
+	return v.label(f.Mount, f.IntegrationName) + ": " + printableLine(f.Message)
 }
 
 // perfData returns the performance data: the count of each severity, and the days until each known password expiry.
-func (e StatusView) perfData() string {
-	counts := e.tally()
+func (v StatusView) perfData() string {
+	counts := v.tally()
 	var data []string
 	for _, severity := range estate.Severities() {
-		data = append(data, fmt.Sprintf("%s=%d;;;0;%d", severity, counts[severity], len(e.Statuses)))
+		data = append(data, fmt.Sprintf("%s=%d;;;0;%d", severity, counts[severity], len(v.Statuses)))
 	}
 
 	countsOnly := strings.Join(data, " ")
-	if len(e.Statuses) > maxPerfSeries {
+	if len(v.Statuses) > maxPerfSeries {
 		return countsOnly
 	}
 
-	for _, s := range e.Statuses { // not sorted by urgency, because graphs need a stable order
+	for _, s := range v.Statuses { // not sorted by urgency, because graphs need a stable order
 		// A negative number of days is critical, unless Oracle does not expire the password.
 		critical := "0:" // the Nagios threshold for under 0
 		if s.ExpiresByPolicyOnly() {
 			critical = ""
 		}
 		if s.ExpiryDays != nil {
-			data = append(data, fmt.Sprintf("%s=%d;%s;%s", perfLabel(e.label(s.Mount, s.Name)+" days"), *s.ExpiryDays, nagiosExpiryThreshold(s), critical))
+			data = append(data, fmt.Sprintf("%s=%d;%s;%s", perfLabel(v.label(s.Mount, s.Name)+" days"), *s.ExpiryDays, nagiosExpiryThreshold(s), critical))
 		}
 	}
 

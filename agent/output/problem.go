@@ -22,28 +22,28 @@ func shortList(items []string, limit int) string {
 }
 
 // names joins the names of the first maxListed integrations, and counts the rest.
-func (e StatusView) names(statuses []estate.Status) string {
+func (v StatusView) names(statuses []estate.Status) string {
 	var labels []string
 	for _, s := range statuses {
-		labels = append(labels, e.label(s.Mount, s.Name))
+		labels = append(labels, v.label(s.Mount, s.Name))
 	}
 	return shortList(labels, maxListed)
 }
 
 // troubledServiceNames joins the paths and states of the first limit directories and signers in trouble, and counts the rest.
-func (e StatusView) troubledServiceNames(limit int) string {
+func (v StatusView) troubledServiceNames(limit int) string {
 	var names []string
-	for _, s := range e.TroubledServices {
-		names = append(names, e.label(s.Mount, s.Path())+" "+printableLine(s.State))
+	for _, s := range v.TroubledServices {
+		names = append(names, v.label(s.Mount, s.Path())+" "+printableLine(s.State))
 	}
 	return shortList(names, limit)
 }
 
 // affectedIntegrationsText returns the integration's name if p affects a single integration, and otherwise a phrase such as "3 integrations
 // on HOST".
-func (e StatusView) affectedIntegrationsText(p estate.Problem) string {
+func (v StatusView) affectedIntegrationsText(p estate.Problem) string {
 	if len(p) == 1 {
-		return e.names(p)
+		return v.names(p)
 	}
 	return fmt.Sprintf("%d integrations on %s", len(p), p[0].Pod())
 }
@@ -63,19 +63,19 @@ func (l explanationLine) format(indent string, style Style) string {
 }
 
 // explain returns the lines that describe a problem: the affected integrations, the engine's message and action, and the owners.
-func (e StatusView) explain(p estate.Problem) []explanationLine {
+func (v StatusView) explain(p estate.Problem) []explanationLine {
 	var lines []explanationLine
 	if len(p) > 1 {
-		lines = append(lines, explanationLine{text: "Affected: " + e.names(p) + "."})
+		lines = append(lines, explanationLine{text: "Affected: " + v.names(p) + "."})
 	}
 
-	advice, forAll := p.Advice(e.Causes)
+	advice, forAll := p.Advice(v.Causes)
 	lines = append(lines, explanationLine{text: advice.Message})
 	if advice.RepairCommand != "" {
 		lines = append(lines, explanationLine{text: advice.RepairCommand, command: true})
 	}
 	if !forAll {
-		lines = append(lines, explanationLine{text: "That advice is for " + e.names(p[:1]) + ", and status NAME shows the others."})
+		lines = append(lines, explanationLine{text: "That advice is for " + v.names(p[:1]) + ", and status NAME shows the others."})
 	}
 
 	if owners := p.Owners(); len(owners) > 0 {
@@ -86,9 +86,9 @@ func (e StatusView) explain(p estate.Problem) []explanationLine {
 
 // notes returns sentences about facts that do not affect the severity: checks without a result, rotation that is turned off,
 // and changed roles.
-func (e StatusView) notes() []explanationLine {
+func (v StatusView) notes() []explanationLine {
 	var noResult, rotationOff, rolesChanged []estate.Status
-	for _, s := range e.Statuses {
+	for _, s := range v.Statuses {
 		if s.InconclusiveCheckCount > 0 && s.Severity == account.SeverityOK && s.State != account.StatePaused {
 			noResult = append(noResult, s)
 		}
@@ -101,40 +101,40 @@ func (e StatusView) notes() []explanationLine {
 	}
 
 	var notes []explanationLine
-	if e.Namespace != "" && slices.ContainsFunc(e.Statuses, func(s estate.Status) bool { return s.RepairCommand != "" }) {
-		notes = append(notes, explanationLine{text: "The commands need the namespace " + e.Namespace + "."})
+	if v.Namespace != "" && slices.ContainsFunc(v.Statuses, func(s estate.Status) bool { return s.RepairCommand != "" }) {
+		notes = append(notes, explanationLine{text: "The commands need the namespace " + v.Namespace + "."})
 	}
 	if len(noResult) > 0 {
 		notes = append(notes, explanationLine{text: fmt.Sprintf("The last check had no result for %s, so the state is from before (status NAME shows why): %s.",
-			countText(len(noResult), "integration"), e.names(noResult))})
+			countText(len(noResult), "integration"), v.names(noResult))})
 	}
 
 	if len(rotationOff) > 0 {
 		notes = append(notes, explanationLine{text: fmt.Sprintf(
 			"Scheduled rotation is off for %s: %s. Turn it on for each, once its applications read the password "+
-				"from this engine:", countText(len(rotationOff), "integration"), e.names(rotationOff))})
+				"from this engine:", countText(len(rotationOff), "integration"), v.names(rotationOff))})
 		turnOn := shell.Mount(rotationOff[0].Mount).Patch("integrations/"+rotationOff[0].Name, "auto_rotate=true")
 		notes = append(notes, explanationLine{text: turnOn, command: true})
 	}
 
 	if len(rolesChanged) > maxListed {
 		return append(notes, explanationLine{text: fmt.Sprintf("The roles of %d integrations changed in Oracle (status NAME shows how): %s.",
-			len(rolesChanged), e.names(rolesChanged))})
+			len(rolesChanged), v.names(rolesChanged))})
 	}
 
 	for _, s := range rolesChanged {
 		notes = append(notes, explanationLine{text: fmt.Sprintf("The roles of %s changed in Oracle on %s: %s.",
-			e.label(s.Mount, s.Name), dateText(s.RolesChange.Time), s.RolesChange)})
+			v.label(s.Mount, s.Name), dateText(s.RolesChange.Time), s.RolesChange)})
 	}
 	return notes
 }
 
 // deadlineNotes returns a note for each deadline for password logins that is near or past while a password is still needed. The status page
 // shows the same deadlines at its top.
-func (e StatusView) deadlineNotes() (notes []explanationLine) {
-	for _, d := range e.Deadlines {
-		if d.Urgent(e.Now) {
-			notes = append(notes, explanationLine{text: d.CountdownText(e.Now) + " In all, applications may still need " +
+func (v StatusView) deadlineNotes() (notes []explanationLine) {
+	for _, d := range v.Deadlines {
+		if d.Urgent(v.Now) {
+			notes = append(notes, explanationLine{text: d.CountdownText(v.Now) + " In all, applications may still need " +
 				countText(d.NeedsPasswordCount, "password") + ". The guide is docs/move-off-passwords.md."})
 		}
 	}

@@ -11,35 +11,35 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-func (e StatusView) writeText(w io.Writer, style Style) error {
-	if len(e.Statuses) == 0 {
-		if err := e.writeEmptyMessage(w); err != nil {
+func (v StatusView) writeText(w io.Writer, style Style) error {
+	if len(v.Statuses) == 0 {
+		if err := v.writeEmptyMessage(w); err != nil {
 			return err
 		}
-		_, err := io.WriteString(w, e.signerDirectoryProblemsText(style))
+		_, err := io.WriteString(w, v.signerDirectoryProblemsText(style))
 		return err
 	}
 
-	if e.Detailed {
-		return e.writeDetails(w, style)
+	if v.Detailed {
+		return v.writeDetails(w, style)
 	}
-	if err := e.table().write(w, style); err != nil {
+	if err := v.table().write(w, style); err != nil {
 		return err
 	}
-	return e.writeProblems(w, style)
+	return v.writeProblems(w, style)
 }
 
 // writeEmptyMessage writes the message for a result without integrations.
-func (e StatusView) writeEmptyMessage(w io.Writer) error {
-	if len(e.Faults) > 0 {
+func (v StatusView) writeEmptyMessage(w io.Writer) error {
+	if len(v.Faults) > 0 {
 		return nil // the integrations may exist but could not be read
 	}
 
 	where := ""
 	mount := "oracle-financials"
-	if len(e.Mounts) > 0 {
-		where = " in " + printableLine(strings.Join(e.Mounts, ", "))
-		mount = printableLine(e.Mounts[0])
+	if len(v.Mounts) > 0 {
+		where = " in " + printableLine(strings.Join(v.Mounts, ", "))
+		mount = printableLine(v.Mounts[0])
 	}
 
 	_, err := fmt.Fprintf(w, "There are no integrations%s yet. Add the first one:\n"+
@@ -47,17 +47,17 @@ func (e StatusView) writeEmptyMessage(w io.Writer) error {
 	return err
 }
 
-func (e StatusView) table() table {
+func (v StatusView) table() table {
 	t := table{
 		headings:         []string{"NAME", "STATE", "SEVERITY", "EXPIRES", "LAST LOGIN", "NEXT CHECK", "ACCESS", "USER", "ROTATION", "OWNER", "DESCRIPTION"},
 		optionalHeadings: []string{"EXPIRES", "LAST LOGIN", "NEXT CHECK", "ACCESS", "USER", "ROTATION", "OWNER", "DESCRIPTION"},
 	}
-	for _, s := range estate.ByUrgency(e.Statuses) {
+	for _, s := range estate.ByUrgency(v.Statuses) {
 		t.rows = append(t.rows, row{
 			cells: []string{
-				e.label(s.Mount, s.Name), printableLine(string(s.State)), printableLine(string(s.Severity)),
-				expiryCell(s, e.Now), timeAgoText(s.LastSuccess, e.Now), timeUntilText(s.NextCheck, e.Now),
-				printableLine(string(s.Access)), printableLine(s.Username), rotationCell(s, e.Now),
+				v.label(s.Mount, s.Name), printableLine(string(s.State)), printableLine(string(s.Severity)),
+				expiryCell(s, v.Now), timeAgoText(s.LastSuccess, v.Now), timeUntilText(s.NextCheck, v.Now),
+				printableLine(string(s.Access)), printableLine(s.Username), rotationCell(s, v.Now),
 				truncatedCellText(s.Owner), truncatedCellText(s.Description),
 			},
 			colour: colourOf(s.Severity),
@@ -92,26 +92,26 @@ func colourOf(severity account.Severity) colour {
 }
 
 // writeProblems writes a paragraph for each problem, the notes and the summary.
-func (e StatusView) writeProblems(w io.Writer, style Style) error {
+func (v StatusView) writeProblems(w io.Writer, style Style) error {
 	var text strings.Builder
-	text.WriteString(e.signerDirectoryProblemsText(style))
-	for _, p := range estate.GroupProblemsByCause(e.Statuses) {
-		fmt.Fprintf(&text, "\n%s\n", printableLine(e.affectedIntegrationsText(p)+": "+verdictText(p[0].State, p[0].Severity, p[0].Reason)))
-		for _, line := range e.explain(p) {
+	text.WriteString(v.signerDirectoryProblemsText(style))
+	for _, p := range estate.GroupProblemsByCause(v.Statuses) {
+		fmt.Fprintf(&text, "\n%s\n", printableLine(v.affectedIntegrationsText(p)+": "+verdictText(p[0].State, p[0].Severity, p[0].Reason)))
+		for _, line := range v.explain(p) {
 			fmt.Fprintln(&text, line.format("  ", style))
 		}
 	}
 
-	for _, note := range append(e.notes(), e.deadlineNotes()...) {
+	for _, note := range append(v.notes(), v.deadlineNotes()...) {
 		if !note.command {
 			text.WriteString("\n")
 		}
 		fmt.Fprintln(&text, note.format("", style))
 	}
 
-	fmt.Fprintf(&text, "\n%s.\n", e.severityCountsText())
-	if len(e.TroubledServices) > 0 {
-		fmt.Fprintf(&text, "In trouble: %s.\n", e.troubledServiceNames(maxListed))
+	fmt.Fprintf(&text, "\n%s.\n", v.severityCountsText())
+	if len(v.TroubledServices) > 0 {
+		fmt.Fprintf(&text, "In trouble: %s.\n", v.troubledServiceNames(maxListed))
 	}
 
 	_, err := io.WriteString(w, text.String())
@@ -119,10 +119,10 @@ func (e StatusView) writeProblems(w io.Writer, style Style) error {
 }
 
 // signerDirectoryProblemsText returns a paragraph for each directory and signer in trouble.
-func (e StatusView) signerDirectoryProblemsText(style Style) string {
+func (v StatusView) signerDirectoryProblemsText(style Style) string {
 	var text strings.Builder
-	for _, s := range e.TroubledServices {
-		fmt.Fprintf(&text, "\n%s: %s, %s\n", e.label(s.Mount, s.Path()), printableLine(s.State), s.Severity)
+	for _, s := range v.TroubledServices {
+		fmt.Fprintf(&text, "\n%s: %s, %s\n", v.label(s.Mount, s.Path()), printableLine(s.State), s.Severity)
 		fmt.Fprintln(&text, explanationLine{text: s.Message}.format("  ", style))
 		if s.RepairCommand != "" {
 			fmt.Fprintln(&text, explanationLine{text: s.RepairCommand, command: true}.format("  ", style))
@@ -132,13 +132,13 @@ func (e StatusView) signerDirectoryProblemsText(style Style) string {
 }
 
 // severityCountsText returns the number of integrations of each severity, the worst first.
-func (e StatusView) severityCountsText() string {
-	counts := e.tally()
+func (v StatusView) severityCountsText() string {
+	counts := v.tally()
 	var parts []string
 	for _, severity := range estate.Severities() {
 		if n := counts[severity]; n > 0 {
 			parts = append(parts, fmt.Sprintf("%d %s", n, severity))
 		}
 	}
-	return countText(len(e.Statuses), "integration") + ": " + strings.Join(parts, ", ")
+	return countText(len(v.Statuses), "integration") + ": " + strings.Join(parts, ", ")
 }

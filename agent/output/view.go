@@ -23,18 +23,18 @@ type field struct {
 }
 
 // writeDetails writes the view of each integration, and a summary if there are several.
-func (e StatusView) writeDetails(w io.Writer, style Style) error {
+func (v StatusView) writeDetails(w io.Writer, style Style) error {
 	var views []string
-	for _, s := range estate.ByUrgency(e.Statuses) {
+	for _, s := range estate.ByUrgency(v.Statuses) {
 		var view strings.Builder
-		for _, f := range e.detailFields(s) {
+		for _, f := range v.detailFields(s) {
 			view.WriteString(f.format(style))
 		}
 		views = append(views, view.String())
 	}
 
 	if len(views) > 1 {
-		views = append(views, e.severityCountsText()+".\n")
+		views = append(views, v.severityCountsText()+".\n")
 	}
 	_, err := io.WriteString(w, strings.Join(views, "\n"))
 	return err
@@ -56,19 +56,19 @@ func (f field) format(style Style) string {
 }
 
 // detailFields returns the lines of the view of s.
-func (e StatusView) detailFields(s estate.Status) []field {
+func (v StatusView) detailFields(s estate.Status) []field {
 	fields := []field{
-		{label: "Name", text: e.label(s.Mount, s.Name)},
-		{label: "Namespace", text: e.Namespace},
+		{label: "Name", text: v.label(s.Mount, s.Name)},
+		{label: "Namespace", text: v.Namespace},
 		{label: "User", text: s.Username},
 		{label: "Pod", text: s.Pod()},
-		{label: "State", text: stateText(s, e.Now), colour: colourOf(s.Severity)},
+		{label: "State", text: stateText(s, v.Now), colour: colourOf(s.Severity)},
 		{label: "Why", text: s.Message},
 		{label: "What to do", text: s.RepairCommand, command: true},
-		{label: "Expiry", text: expiryText(s, e.Now)},
-		{label: "Last check", text: lastCheckText(s, e.Now)},
-		{label: "Next check", text: nextCheckText(s, e.Now)},
-		{label: "Rotation", text: rotationText(s, e.Now)},
+		{label: "Expiry", text: expiryText(s, v.Now)},
+		{label: "Last check", text: lastCheckText(s, v.Now)},
+		{label: "Next check", text: nextCheckText(s, v.Now)},
+		{label: "Rotation", text: rotationText(s, v.Now)},
 	}
 
 	fields = append(fields, standbyFields(s)...)

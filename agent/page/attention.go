@@ -138,18 +138,18 @@ type problemEntry struct {
 
 // rank returns a sort key that is lowest for the most urgent problem. Like estate.CompareUrgency, it orders by severity, and within a
 // severity puts entries that are disabled in Vault last.
-func (t problemEntry) rank() int {
+func (e problemEntry) rank() int {
 	var m badge
 	switch {
-	case t.Directory != nil:
-		m = t.Directory.Badge
-	case t.Signer != nil:
-		m = t.Signer.Badge
+	case e.Directory != nil:
+		m = e.Directory.Badge
+	case e.Signer != nil:
+		m = e.Signer.Badge
 	default:
-		m = t.IntegrationProblem.Badge
+		m = e.IntegrationProblem.Badge
 	}
 
-	if t.disabled {
+	if e.disabled {
 		return 2*toneRank(m.Tone) + 1
 	}
 	return 2 * toneRank(m.Tone)

@@ -46,8 +46,8 @@ func deadlineOf(from estate.PasswordLoginDeadline, now time.Time) passwordLogins
 }
 
 // Urgent reports whether the deadline is near or past, and a password is still needed.
-func (d passwordLoginsEndNotice) Urgent() bool {
-	return d.Tone == toneWarning || d.Tone == toneCritical
+func (n passwordLoginsEndNotice) Urgent() bool {
+	return n.Tone == toneWarning || n.Tone == toneCritical
 }
 
 // nextDeadline returns the earliest deadline that affects an integration that still needs its password. If there is no such deadline, it

@@ -18,7 +18,7 @@ type statusWithMount struct {
 }
 
 // commandBuilder returns the builder of commands for the integration's mount.
-func (r statusWithMount) commandBuilder() shell.Mount { return shell.Mount(r.mount.Path) }
+func (m statusWithMount) commandBuilder() shell.Mount { return shell.Mount(m.mount.Path) }
 
 func rowsOf(s estate.Snapshot) []statusWithMount {
 	n := 0
@@ -153,8 +153,8 @@ const (
 	keywordRoles       = "roles:changed"
 )
 
-func (r statusWithMount) hasKeyword(word string) bool {
-	return (word == keywordRotationOff && r.RotationOff()) || (word == keywordRoles && r.RolesChange != nil)
+func (m statusWithMount) hasKeyword(word string) bool {
+	return (word == keywordRotationOff && m.RotationOff()) || (word == keywordRoles && m.RolesChange != nil)
 }
 
 func (q query) matchesMigrationStep(r statusWithMount, now time.Time) bool {

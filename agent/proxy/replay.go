@@ -124,150 +124,150 @@ type replayReader struct {
 }
 
 // Read implements io.Reader.
-func (a *replayReader) Read(p []byte) (int, error) {
-	a.readLock <- struct{}{}
-	defer func() { <-a.readLock }()
+func (r *replayReader) Read(p []byte) (int, error) {
+	r.readLock <- struct{}{}
+	defer func() { <-r.readLock }()
 
-	n, err := a.read(p)
-	if a.readsSuspended.Load() {
-		<-a.done
+	n, err := r.read(p)
+	if r.readsSuspended.Load() {
+		<-r.done
 	}
 
 	select {
-	case <-a.done: // the rest of the upload is being discarded, so io.EOF would pass a truncated body as complete
+	case <-r.done: // the rest of the upload is being discarded, so io.EOF would pass a truncated body as complete
 		return 0, net.ErrClosed
 	default:
 		return n, err
 	}
 }
 
-func (a *replayReader) read(p []byte) (int, error) {
-	if n, err := a.readBuffered(p); n > 0 || err != nil || len(p) == 0 {
+func (r *replayReader) read(p []byte) (int, error) {
+	if n, err := r.readBuffered(p); n > 0 || err != nil || len(p) == 0 {
 		return n, err
 	}
 
-	if room := a.reserveReplaySpace(); room != nil {
-		n, err := a.upload.Read(room[:min(len(room), len(p))])
-		a.markBytesBuffered(n)
+	if room := r.reserveReplaySpace(); room != nil {
+		n, err := r.upload.Read(room[:min(len(room), len(p))])
+		r.markBytesBuffered(n)
 		return copy(p, room[:n]), err
 	}
 
-	a.awaitExpectAnswer()
-	if !a.tryStopBuffering() {
+	r.awaitExpectAnswer()
+	if !r.tryStopBuffering() {
 		return 0, net.ErrClosed
 	}
-	return a.upload.Read(p)
+	return r.upload.Read(p)
 }
 
 // readBuffered copies the next kept bytes of the body to p. It returns 0 and no error if the next bytes must come from the upload.
-func (a *replayReader) readBuffered(p []byte) (int, error) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
+func (r *replayReader) readBuffered(p []byte) (int, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
 
 	switch {
-	case a.ended:
+	case r.ended:
 		return 0, net.ErrClosed
-	case !a.hasReadAllPieces():
-		if a.offsetInPiece == len(a.pieces[a.pieceIndex]) {
-			a.pieceIndex++
-			a.offsetInPiece = 0
+	case !r.hasReadAllPieces():
+		if r.offsetInPiece == len(r.pieces[r.pieceIndex]) {
+			r.pieceIndex++
+			r.offsetInPiece = 0
 		}
-		n := copy(p, a.pieces[a.pieceIndex][a.offsetInPiece:]) // 0 only for an empty last piece
-		a.offsetInPiece += n
+		n := copy(p, r.pieces[r.pieceIndex][r.offsetInPiece:]) // 0 only for an empty last piece
+		r.offsetInPiece += n
 		return n, nil
-	case a.fullyBuffered:
+	case r.fullyBuffered:
 		return 0, io.EOF
 	}
 
 	return 0, nil
 }
 
-// hasReadAllPieces reports whether the attempt has read all kept bytes of the body. The caller must hold a.mu.
-func (a *replayReader) hasReadAllPieces() bool {
-	return a.pieces == nil || (a.pieceIndex == len(a.pieces)-1 && a.offsetInPiece == len(a.pieces[a.pieceIndex]))
+// hasReadAllPieces reports whether the attempt has read all kept bytes of the body. The caller must hold r.mu.
+func (r *replayReader) hasReadAllPieces() bool {
+	return r.pieces == nil || (r.pieceIndex == len(r.pieces)-1 && r.offsetInPiece == len(r.pieces[r.pieceIndex]))
 }
 
 // reserveReplaySpace returns space in which to keep the next bytes of the upload: the unused end of the last piece, after adding a piece if
 // necessary. It returns nil if no more bytes can be kept.
-func (a *replayReader) reserveReplaySpace() []byte {
-	a.mu.Lock()
-	defer a.mu.Unlock()
+func (r *replayReader) reserveReplaySpace() []byte {
+	r.mu.Lock()
+	defer r.mu.Unlock()
 
-	if a.pieces == nil || a.noMoreAttempts || a.reserved.size > 0 {
+	if r.pieces == nil || r.noMoreAttempts || r.reserved.size > 0 {
 		return nil
 	}
 
-	if a.offsetInPiece == cap(a.pieces[a.pieceIndex]) {
-		if !a.memory.tryReserveForReplay(pieceSize, streamedReplayMemory) {
+	if r.offsetInPiece == cap(r.pieces[r.pieceIndex]) {
+		if !r.memory.tryReserveForReplay(pieceSize, streamedReplayMemory) {
 			return nil
 		}
-		a.replayBytesUsed += pieceSize
-		a.pieces = append(a.pieces, make([]byte, 0, pieceSize))
-		a.pieceIndex++
-		a.offsetInPiece = 0
+		r.replayBytesUsed += pieceSize
+		r.pieces = append(r.pieces, make([]byte, 0, pieceSize))
+		r.pieceIndex++
+		r.offsetInPiece = 0
 	}
 
-	return a.pieces[a.pieceIndex][a.offsetInPiece:cap(a.pieces[a.pieceIndex])]
+	return r.pieces[r.pieceIndex][r.offsetInPiece:cap(r.pieces[r.pieceIndex])]
 }
 
 // markBytesBuffered adds n bytes of the room that reserveReplaySpace returned to the last piece.
-func (a *replayReader) markBytesBuffered(n int) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if a.pieces != nil {
-		a.offsetInPiece += n
-		a.pieces[a.pieceIndex] = a.pieces[a.pieceIndex][:a.offsetInPiece]
+func (r *replayReader) markBytesBuffered(n int) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.pieces != nil {
+		r.offsetInPiece += n
+		r.pieces[r.pieceIndex] = r.pieces[r.pieceIndex][:r.offsetInPiece]
 	}
 }
 
 // awaitExpectAnswer waits a limited time for the pod to answer the Expect header, if one was sent. This is the pod's last chance to refuse
 // the request while the body can still be sent again.
-func (a *replayReader) awaitExpectAnswer() {
-	if a.expectAnswered == nil {
+func (r *replayReader) awaitExpectAnswer() {
+	if r.expectAnswered == nil {
 		return
 	}
 
 	wait := expectTimeout
-	a.mu.Lock()
-	if a.replayBytesUsed >= socketBuffers {
+	r.mu.Lock()
+	if r.replayBytesUsed >= socketBuffers {
 		wait = shortExpectTimeout
 	}
 
-	a.mu.Unlock()
+	r.mu.Unlock()
 	select {
-	case <-a.expectAnswered:
-	case <-a.done:
+	case <-r.expectAnswered:
+	case <-r.done:
 	case <-time.After(wait):
 	}
-	a.expectAnswered = nil
+	r.expectAnswered = nil
 }
 
 // tryStopBuffering frees the kept body, so that a can read the rest of the upload without keeping it. No retry is possible afterwards. If a
 // has already ended, tryStopBuffering does nothing and returns false.
-func (a *replayReader) tryStopBuffering() bool {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if !a.ended {
-		a.freeBuffersLocked()
+func (r *replayReader) tryStopBuffering() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if !r.ended {
+		r.freeBuffersLocked()
 	}
-	return !a.ended
+	return !r.ended
 }
 
 // close ends the attempt, and frees the kept body if no attempt will follow. A fully sent body that holds shared or fallback memory is
 // marked as reclaimable, or freed at once if another request is waiting for memory.
-func (a *replayReader) close() {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if !a.ended && (a.noMoreAttempts || (a.fullyBuffered && a.reserved.size > 0 && a.hasReadAllPieces() && !a.memory.tryMarkReclaimable(a.replay))) {
-		a.freeBuffersLocked()
+func (r *replayReader) close() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if !r.ended && (r.noMoreAttempts || (r.fullyBuffered && r.reserved.size > 0 && r.hasReadAllPieces() && !r.memory.tryMarkReclaimable(r.replay))) {
+		r.freeBuffersLocked()
 	}
-	a.failLaterReads()
+	r.failLaterReads()
 }
 
-// failLaterReads makes later calls of Read fail. The caller must hold a.mu.
-func (a *replayReader) failLaterReads() {
-	if !a.ended {
-		a.ended = true
-		close(a.done)
+// failLaterReads makes later calls of Read fail. The caller must hold r.mu.
+func (r *replayReader) failLaterReads() {
+	if !r.ended {
+		r.ended = true
+		close(r.done)
 	}
 }

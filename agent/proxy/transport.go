@@ -68,15 +68,15 @@ func NewTransport(roots *x509.CertPool) *http.Transport {
 type bodyAddingTransport struct{ transport *http.Transport }
 
 // RoundTrip implements http.RoundTripper. It changes r, which is a copy for this attempt.
-func (u bodyAddingTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+func (t bodyAddingTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	x := exchangeOf(r)
 	if x == nil {
-		return u.transport.RoundTrip(r)
+		return t.transport.RoundTrip(r)
 	}
 
 	username, password, _ := r.BasicAuth()
 	login := message.Login{Username: username, Password: secret.New(password)}
-	response, err := x.send(u.transport, r, login)
+	response, err := x.send(t.transport, r, login)
 	if err != nil {
 		return nil, err
 	}

@@ -57,13 +57,13 @@ func newIncomingBodyReader(w http.ResponseWriter, r *http.Request) *incomingBody
 }
 
 // Read implements io.Reader.
-func (u *incomingBodyReader) Read(p []byte) (n int, err error) {
-	u.readLock <- struct{}{}
-	defer func() { <-u.readLock }()
+func (r *incomingBodyReader) Read(p []byte) (n int, err error) {
+	r.readLock <- struct{}{}
+	defer func() { <-r.readLock }()
 	for more := true; more; {
-		step := u.limitReadBuffer(p[n:])
+		step := r.limitReadBuffer(p[n:])
 		var read int
-		read, err = u.readWithTimeout(step)
+		read, err = r.readWithTimeout(step)
 		n += read
 		more = err == nil && read == len(step) && n < len(p)
 	}
@@ -71,19 +71,19 @@ func (u *incomingBodyReader) Read(p []byte) (n int, err error) {
 }
 
 // limitReadBuffer returns the part of p that one read of the body may fill.
-func (u *incomingBodyReader) limitReadBuffer(p []byte) []byte {
-	if u.length < 0 && !u.http2 {
+func (r *incomingBodyReader) limitReadBuffer(p []byte) []byte {
+	if r.length < 0 && !r.http2 {
 		return p[:min(len(p), chunkStep)]
 	}
 	return p
 }
 
-func (u *incomingBodyReader) readWithTimeout(p []byte) (int, error) {
-	if err := u.setErrorAndDeadline(nil, clock.Monotonic().Add(stallLimit)); err != nil {
+func (r *incomingBodyReader) readWithTimeout(p []byte) (int, error) {
+	if err := r.setErrorAndDeadline(nil, clock.Monotonic().Add(stallLimit)); err != nil {
 		return 0, err
 	}
 
-	n, err := u.body.Read(p)
+	n, err := r.body.Read(p)
 	switch {
 	case errors.Is(err, os.ErrDeadlineExceeded):
 		err = errStalled
@@ -91,60 +91,60 @@ func (u *incomingBodyReader) readWithTimeout(p []byte) (int, error) {
 		err = errCutOff
 	}
 
-	if u.checkForLogin != nil {
-		if found := u.checkForLogin(p[:n]); found != nil {
+	if r.checkForLogin != nil {
+		if found := r.checkForLogin(p[:n]); found != nil {
 			n = 0
 			err = found
 		}
 	}
-	return n, u.setErrorAndDeadline(err, time.Time{})
+	return n, r.setErrorAndDeadline(err, time.Time{})
 }
 
 // setErrorAndDeadline sets the read deadline and records err, unless an error is already recorded. It returns the recorded error.
-func (u *incomingBodyReader) setErrorAndDeadline(err error, deadline time.Time) error {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	if u.closed && u.err == nil {
+func (r *incomingBodyReader) setErrorAndDeadline(err error, deadline time.Time) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.closed && r.err == nil {
 		return net.ErrClosed
 	}
-	if u.err == nil {
-		u.err = err
-		_ = u.controller.SetReadDeadline(deadline) // fails only if the connection is closed
+	if r.err == nil {
+		r.err = err
+		_ = r.controller.SetReadDeadline(deadline) // fails only if the connection is closed
 	}
-	return u.err
+	return r.err
 }
 
 // complete reports whether the whole body has arrived.
-func (u *incomingBodyReader) complete() bool {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	return errors.Is(u.err, io.EOF)
+func (r *incomingBodyReader) complete() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return errors.Is(r.err, io.EOF)
 }
 
 // failure returns the error that ended the upload early, or nil.
-func (u *incomingBodyReader) failure() error {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	if errors.Is(u.err, io.EOF) {
+func (r *incomingBodyReader) failure() error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if errors.Is(r.err, io.EOF) {
 		return nil
 	}
-	return u.err
+	return r.err
 }
 
 // close makes later calls of Read fail, and interrupts a running one.
-func (u *incomingBodyReader) close() {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	if !u.closed && !errors.Is(u.err, io.EOF) {
-		_ = u.controller.SetReadDeadline(clock.Monotonic())
+func (r *incomingBodyReader) close() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if !r.closed && !errors.Is(r.err, io.EOF) {
+		_ = r.controller.SetReadDeadline(clock.Monotonic())
 	}
-	u.closed = true
+	r.closed = true
 }
 
 // drainInBackground reads and drops the rest of the body while the response is being written, because many programs read nothing until their upload
 // is complete. It starts when the channel unused is closed, or at once if unused is nil. The handler must call wait before it returns.
-func (u *incomingBodyReader) drainInBackground(unused <-chan struct{}) (wait func()) {
-	if u.complete() {
+func (r *incomingBodyReader) drainInBackground(unused <-chan struct{}) (wait func()) {
+	if r.complete() {
 		return func() {}
 	}
 
@@ -154,34 +154,34 @@ func (u *incomingBodyReader) drainInBackground(unused <-chan struct{}) (wait fun
 		if unused != nil {
 			<-unused
 		}
-		u.drain()
+		r.drain()
 	}()
 
 	return func() {
-		_ = u.controller.Flush() // fails only if the connection is closed
+		_ = r.controller.Flush() // fails only if the connection is closed
 		<-done
 	}
 }
 
 // drain reads and drops the body until it ends or stalls. It does so even if Read has already failed, because a program may resume its
 // upload after a long pause.
-func (u *incomingBodyReader) drain() {
+func (r *incomingBodyReader) drain() {
 	limit := stallLimit
-	if u.http2 {
+	if r.http2 {
 		limit = streamStallLimit
-		_ = u.controller.SetReadDeadline(clock.Monotonic().Add(limit)) // apply the shorter limit to a Read that is already running
+		_ = r.controller.SetReadDeadline(clock.Monotonic().Add(limit)) // apply the shorter limit to a Read that is already running
 	}
 
-	u.readLock <- struct{}{}
-	defer func() { <-u.readLock }()
+	r.readLock <- struct{}{}
+	defer func() { <-r.readLock }()
 
-	if u.complete() {
+	if r.complete() {
 		return
 	}
 
 	_, err := io.Copy(io.Discard, readerFunc(func(p []byte) (int, error) {
-		_ = u.controller.SetReadDeadline(clock.Monotonic().Add(limit))
-		return u.body.Read(u.limitReadBuffer(p))
+		_ = r.controller.SetReadDeadline(clock.Monotonic().Add(limit))
+		return r.body.Read(r.limitReadBuffer(p))
 	}))
-	_ = u.setErrorAndDeadline(cmp.Or(err, io.EOF), time.Time{})
+	_ = r.setErrorAndDeadline(cmp.Or(err, io.EOF), time.Time{})
 }

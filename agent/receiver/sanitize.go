@@ -118,11 +118,11 @@ func (m GroupMember) sanitized() GroupMember {
 	return m
 }
 
-func (a IntegrationInfo) sanitized() IntegrationInfo {
-	a.Username = oneLine(a.Username, maxName)
-	a.Owner = oneLine(a.Owner, maxName)
-	a.Description = oneLine(a.Description, maxDescription)
-	return a
+func (info IntegrationInfo) sanitized() IntegrationInfo {
+	info.Username = oneLine(info.Username, maxName)
+	info.Owner = oneLine(info.Owner, maxName)
+	info.Description = oneLine(info.Description, maxDescription)
+	return info
 }
 
 // httpURLOrEmpty returns link if it is a valid HTTP URL, and "" otherwise. An invalid link could make a receiver reject the whole message.

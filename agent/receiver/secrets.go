@@ -12,19 +12,19 @@ import (
 )
 
 // secrets reads the receiver's URL, and its key if it has one.
-func (s *httpReceiver) secrets() (address, key secret.Value, err error) {
-	address, err = s.address()
-	if err == nil && s.format.secretFile != "" {
-		key, err = config.ReadSecret(s.format.secretFile)
+func (r *httpReceiver) secrets() (address, key secret.Value, err error) {
+	address, err = r.address()
+	if err == nil && r.format.secretFile != "" {
+		key, err = config.ReadSecret(r.format.secretFile)
 	}
 	return address, key, err
 }
 
 // address returns the receiver's URL. It is a secret, because many webhook URLs contain credentials.
-func (s *httpReceiver) address() (secret.Value, error) {
-	given := secret.New(s.cfg.URL)
+func (r *httpReceiver) address() (secret.Value, error) {
+	given := secret.New(r.cfg.URL)
 	if given.IsZero() {
-		read, err := config.ReadURL(s.cfg.URLFile)
+		read, err := config.ReadURL(r.cfg.URLFile)
 		if err != nil {
 			return secret.Value{}, err
 		}
@@ -36,8 +36,8 @@ func (s *httpReceiver) address() (secret.Value, error) {
 		return secret.Value{}, err
 	}
 
-	if s.format.path != "" && !strings.HasSuffix(address.Path, s.format.path) {
-		address = address.JoinPath(s.format.path)
+	if r.format.path != "" && !strings.HasSuffix(address.Path, r.format.path) {
+		address = address.JoinPath(r.format.path)
 	}
 	return secret.New(address.String()), nil
 }
@@ -58,7 +58,7 @@ func readSecretLine(path, what string) (secret.Value, error) {
 const minSecretPart = 4
 
 // secretsToHide returns the strings that must not appear in errors: the signing or routing keys, and the parts of a URL read from url_file.
-func (s *httpReceiver) secretsToHide(address, key secret.Value) []secret.Value {
+func (r *httpReceiver) secretsToHide(address, key secret.Value) []secret.Value {
 	var secrets []secret.Value
 	add := func(part string) {
 		if len(part) >= minSecretPart {
@@ -72,7 +72,7 @@ func (s *httpReceiver) secretsToHide(address, key secret.Value) []secret.Value {
 	// An address in the setting url is not secret, but one from url_file is. A receiver may quote any part of that address, escaped or
 	// unescaped, so both forms are hidden.
 	parsed, err := url.Parse(address.Reveal())
-	if err != nil || s.cfg.URL != "" {
+	if err != nil || r.cfg.URL != "" {
 		return secrets
 	}
 	for _, path := range []string{parsed.Path, parsed.EscapedPath()} {

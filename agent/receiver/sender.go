@@ -102,19 +102,19 @@ func New(cfg config.Receiver, client *http.Client) (Receiver, error) {
 }
 
 // Send implements Receiver.
-func (s *httpReceiver) Send(ctx context.Context, m Message) error {
-	return s.sendWithEncoder(ctx, m, s.format.encode)
+func (r *httpReceiver) Send(ctx context.Context, m Message) error {
+	return r.sendWithEncoder(ctx, m, r.format.encode)
 }
 
-func (s *httpReceiver) sendWithEncoder(ctx context.Context, m Message, encode func(Message, secret.Value, time.Time) (payload, error)) error {
-	if err := s.encodeAndPost(ctx, m, encode); err != nil {
-		return fmt.Errorf("notify the receiver %s: %w", s.cfg.Name, err)
+func (r *httpReceiver) sendWithEncoder(ctx context.Context, m Message, encode func(Message, secret.Value, time.Time) (payload, error)) error {
+	if err := r.encodeAndPost(ctx, m, encode); err != nil {
+		return fmt.Errorf("notify the receiver %s: %w", r.cfg.Name, err)
 	}
 	return nil
 }
 
-func (s *httpReceiver) encodeAndPost(ctx context.Context, m Message, encode func(Message, secret.Value, time.Time) (payload, error)) error {
-	address, key, err := s.secrets()
+func (r *httpReceiver) encodeAndPost(ctx context.Context, m Message, encode func(Message, secret.Value, time.Time) (payload, error)) error {
+	address, key, err := r.secrets()
 	if err != nil {
 		return err
 	}
@@ -122,18 +122,18 @@ func (s *httpReceiver) encodeAndPost(ctx context.Context, m Message, encode func
 	if err != nil {
 		return err
 	}
-	return s.post(ctx, address, key, p)
+	return r.post(ctx, address, key, p)
 }
 
 // Probe implements Prober. It checks only the files with the address and the key, because the receiver would treat any request as a
 // message.
-func (s *httpReceiver) Probe(context.Context) error {
-	_, key, err := s.secrets()
-	if err == nil && s.format.checkSecret != nil {
-		err = s.format.checkSecret(key)
+func (r *httpReceiver) Probe(context.Context) error {
+	_, key, err := r.secrets()
+	if err == nil && r.format.checkSecret != nil {
+		err = r.format.checkSecret(key)
 	}
 	if err != nil {
-		return fmt.Errorf("test the receiver %s: %w", s.cfg.Name, err)
+		return fmt.Errorf("test the receiver %s: %w", r.cfg.Name, err)
 	}
 	return nil
 }
@@ -152,7 +152,7 @@ func newRequest(ctx context.Context, method string, address secret.Value, body i
 }
 
 // post sends a payload, and returns an error unless the receiver accepts it. The error quotes neither the address nor the key.
-func (s *httpReceiver) post(ctx context.Context, address, key secret.Value, p payload) error {
+func (r *httpReceiver) post(ctx context.Context, address, key secret.Value, p payload) error {
 	request, err := newRequest(ctx, http.MethodPost, address, bytes.NewReader(p.body))
 	if err != nil {
 		return err
@@ -161,7 +161,7 @@ func (s *httpReceiver) post(ctx context.Context, address, key secret.Value, p pa
 		request.Header.Set(name, value)
 	}
 
-	response, err := sendHTTPRequest(s.client, request)
+	response, err := sendHTTPRequest(r.client, request)
 	if err != nil {
 		return err
 	}
@@ -170,13 +170,13 @@ func (s *httpReceiver) post(ctx context.Context, address, key secret.Value, p pa
 	answer, _ := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes)) // a partial body is still useful
 	// Slack, Teams, PagerDuty and Alertmanager never respond with an HTML page, so such a page comes from another server. A webhook can be
 	// any program, and may respond with HTML.
-	if s.cfg.Type != config.ReceiverWebhook && isWebPage(answer) {
+	if r.cfg.Type != config.ReceiverWebhook && isWebPage(answer) {
 		return webPageError(response.StatusCode, response.Header, clock.Now())
 	}
 
 	message := ""
 	if !strings.Contains(response.Header.Get("Content-Type"), "html") { // do not quote HTML, which is usually a proxy's error page
-		message = excerptUnlessSecret(string(answer), s.secretsToHide(address, key))
+		message = excerptUnlessSecret(string(answer), r.secretsToHide(address, key))
 	}
-	return responseError(response.StatusCode, response.Header, message, s.format.rejectionAdvice, clock.Now())
+	return responseError(response.StatusCode, response.Header, message, r.format.rejectionAdvice, clock.Now())
 }

@@ -88,42 +88,42 @@ type smtpSession struct {
 }
 
 // open greets the server, starts TLS and logs in.
-func (d *smtpSession) open(ctx context.Context, conn net.Conn) (err error) {
-	if d.mode == config.TLSImplicit {
-		d.step = stepTLS
-		encrypted := tls.Client(conn, d.tls)
+func (s *smtpSession) open(ctx context.Context, conn net.Conn) (err error) {
+	if s.mode == config.TLSImplicit {
+		s.step = stepTLS
+		encrypted := tls.Client(conn, s.tls)
 		if err := encrypted.HandshakeContext(ctx); err != nil {
 			return err
 		}
 		conn = encrypted
 	}
 
-	d.step = stepGreeting
-	if d.client, err = smtp.NewClient(conn, d.tls.ServerName); err != nil {
+	s.step = stepGreeting
+	if s.client, err = smtp.NewClient(conn, s.tls.ServerName); err != nil {
 		return err
 	}
 
-	d.client.SkipSMTPUTF8(true) // the message is ASCII, and a server further on may not support the extension
+	s.client.SkipSMTPUTF8(true) // the message is ASCII, and a server further on may not support the extension
 	host, _ := os.Hostname()    // without a host name, greetingName uses the local IP address
-	if err := d.client.Hello(greetingName(host, conn.LocalAddr())); err != nil {
+	if err := s.client.Hello(greetingName(host, conn.LocalAddr())); err != nil {
 		return err
 	}
 
-	if d.mode != config.TLSImplicit && d.mode != config.TLSNone {
-		d.step = stepTLS
-		if offered, _ := d.client.Extension("STARTTLS"); !offered {
+	if s.mode != config.TLSImplicit && s.mode != config.TLSNone {
+		s.step = stepTLS
+		if offered, _ := s.client.Extension("STARTTLS"); !offered {
 			return &RefusedError{
 				Permanent: true,
 				text: "the mail server does not offer STARTTLS, so nothing was sent: " +
 					"check the port in smtp_server, or set tls to none if this is a relay that needs no login",
 			}
 		}
-		if err := d.client.StartTLS(d.tls); err != nil {
+		if err := s.client.StartTLS(s.tls); err != nil {
 			return err
 		}
 	}
 
-	return d.login()
+	return s.login()
 }
 
 // fqdnPattern matches a host name with a domain, in the syntax of RFC 5321.
@@ -146,20 +146,20 @@ func greetingName(host string, local net.Addr) string {
 }
 
 // transfer sends the message to those recipients that the server accepts.
-func (d *smtpSession) transfer(m outgoingMail) (reached []string, refused []*smtpReplyError, err error) {
-	d.step = stepSender
-	if err := d.client.Mail("<" + m.from + ">"); err != nil {
+func (s *smtpSession) transfer(m outgoingMail) (reached []string, refused []*smtpReplyError, err error) {
+	s.step = stepSender
+	if err := s.client.Mail("<" + m.from + ">"); err != nil {
 		return nil, nil, err
 	}
 
-	d.step = stepRecipient
+	s.step = stepRecipient
 	for _, to := range m.to {
-		err := d.addRecipient(to)
+		err := s.addRecipient(to)
 		switch reply, answered := errors.AsType[*textproto.Error](err); {
 		case err == nil:
 			reached = append(reached, to)
 		case answered:
-			refusal := d.replyError(reply)
+			refusal := s.replyError(reply)
 			refusal.recipient = to
 			refused = append(refused, refusal)
 		default:
@@ -172,8 +172,8 @@ func (d *smtpSession) transfer(m outgoingMail) (reached []string, refused []*smt
 		return reached, refused, nil
 	}
 
-	d.step = stepMessage
-	body, err := d.client.Data()
+	s.step = stepMessage
+	body, err := s.client.Data()
 	if err != nil {
 		return nil, nil, err
 	}
@@ -185,11 +185,11 @@ func (d *smtpSession) transfer(m outgoingMail) (reached []string, refused []*smt
 
 // addRecipient names one recipient, and returns a *textproto.Error unless the reply is 250 or 251. The library's Rcpt accepts every 25x,
 // but OCI Email Delivery answers 254 for an address to which it delivers nothing.
-func (d *smtpSession) addRecipient(address string) error {
-	if err := d.client.Text.PrintfLine("RCPT TO:<%s>", address); err != nil {
+func (s *smtpSession) addRecipient(address string) error {
+	if err := s.client.Text.PrintfLine("RCPT TO:<%s>", address); err != nil {
 		return err
 	}
-	code, text, err := d.client.Text.ReadResponse(0)
+	code, text, err := s.client.Text.ReadResponse(0)
 	if err != nil || code == 250 || code == 251 {
 		return err
 	}

@@ -56,23 +56,23 @@ var enhancedStatus = regexp.MustCompile(`^[245]\.[0-9]{1,3}\.[0-9]{1,3}\b`)
 
 // replyError returns the error for a reply that refuses the current step. It drops the reply's text if the text contains the credential in
 // any form in which it was sent.
-func (d *smtpSession) replyError(reply *textproto.Error) *smtpReplyError {
-	text := excerptUnlessSecret(reply.Msg, d.secretsToHide())
-	if d.step == stepLogin && reply.Code < 530 && reply.Code >= 500 { // a syntax error may quote a part of the command
+func (s *smtpSession) replyError(reply *textproto.Error) *smtpReplyError {
+	text := excerptUnlessSecret(reply.Msg, s.secretsToHide())
+	if s.step == stepLogin && reply.Code < 530 && reply.Code >= 500 { // a syntax error may quote a part of the command
 		text = ""
 	}
 
 	return &smtpReplyError{
-		step:         d.step,
+		step:         s.step,
 		code:         reply.Code,
 		enhancedCode: enhancedStatus.FindString(reply.Msg),
 		text:         text,
-		usesOAuth:    !d.token.IsZero(),
+		usesOAuth:    !s.token.IsZero(),
 	}
 }
 
 // explain converts the error of the current step to one that is safe to show and says what to do.
-func (d *smtpSession) explain(ctx context.Context, err error) error {
+func (s *smtpSession) explain(ctx context.Context, err error) error {
 	var (
 		refused *RefusedError
 		reply   *textproto.Error
@@ -85,22 +85,22 @@ func (d *smtpSession) explain(ctx context.Context, err error) error {
 	case errors.As(err, &refused):
 		return refused
 	case errors.As(err, &reply):
-		return d.replyError(reply)
-	case errors.Is(ctx.Err(), context.DeadlineExceeded) && d.step == stepGreeting && d.mode != config.TLSImplicit:
+		return s.replyError(reply)
+	case errors.Is(ctx.Err(), context.DeadlineExceeded) && s.step == stepGreeting && s.mode != config.TLSImplicit:
 		return fmt.Errorf("the mail server sent no greeting in time; if its port expects TLS from the start, as 465 does, "+
 			"set tls to implicit: %w", context.DeadlineExceeded)
 	case ctx.Err() != nil:
 		return transportError(ctx.Err())
-	case errors.As(err, &notTLS) && d.mode == config.TLSImplicit:
+	case errors.As(err, &notTLS) && s.mode == config.TLSImplicit:
 		return errors.New("the mail server does not use TLS from the start on this port: set tls to starttls, or correct the port in smtp_server")
 	case errors.As(err, &invalid):
 		return certificateError(invalid, "smtp_server")
 	case errors.As(err, &garbled):
 		return errors.New("the response is not SMTP: check the host and port in smtp_server")
-	case d.step == stepTLS, d.step == stepGreeting && isTLSAlert(err):
+	case s.step == stepTLS, s.step == stepGreeting && isTLSAlert(err):
 		return errHandshake
-	case d.step != stepMessage:
-		return fmt.Errorf("the connection ended before the mail server had accepted %s; the agent tries again by itself", d.step)
+	case s.step != stepMessage:
+		return fmt.Errorf("the connection ended before the mail server had accepted %s; the agent tries again by itself", s.step)
 	}
 
 	// The connection failed while the message was being sent, so the server may already have it. Only at this step is transportError's

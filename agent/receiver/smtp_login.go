@@ -17,43 +17,43 @@ type smtpCredential struct {
 }
 
 // login logs in with the session's credential, if it has one.
-func (d *smtpSession) login() error {
-	if d.password.IsZero() && d.token.IsZero() {
+func (s *smtpSession) login() error {
+	if s.password.IsZero() && s.token.IsZero() {
 		return nil
 	}
 
-	d.step = stepLogin
+	s.step = stepLogin
 	// Require TLS here, because the mail library would send a password unencrypted to localhost, and a token unencrypted to any host.
-	if _, encrypted := d.client.TLSConnectionState(); !encrypted {
+	if _, encrypted := s.client.TLSConnectionState(); !encrypted {
 		return &RefusedError{Permanent: true, text: "the agent never sends a password or a token without TLS: set tls to starttls or implicit"}
 	}
 
-	auth, err := d.mechanism()
+	auth, err := s.mechanism()
 	if err != nil {
 		return err
 	}
-	return d.client.Auth(auth)
+	return s.client.Auth(auth)
 }
 
 // mechanism returns a way to send the credential that the server offers.
-func (d *smtpSession) mechanism() (smtp.Auth, error) {
-	_, list := d.client.Extension("AUTH")
+func (s *smtpSession) mechanism() (smtp.Auth, error) {
+	_, list := s.client.Extension("AUTH")
 	offered := strings.Fields(strings.ToUpper(list))
 	takesToken := slices.Contains(offered, "XOAUTH2")
 
 	switch {
-	case !d.token.IsZero() && takesToken:
-		return &longResponseAuth{Auth: smtp.XOAuth2Auth(d.username, d.token.Reveal())}, nil
-	case !d.token.IsZero():
+	case !s.token.IsZero() && takesToken:
+		return &longResponseAuth{Auth: smtp.XOAuth2Auth(s.username, s.token.Reveal())}, nil
+	case !s.token.IsZero():
 		return nil, &RefusedError{
 			Permanent: true,
 			text: "the mail server offers no login with a token (AUTH XOAUTH2): " +
 				"check the host and port in smtp_server, or use password_file in place of " + oauthKeys,
 		}
 	case slices.Contains(offered, "PLAIN"):
-		return smtp.PlainAuth("", d.username, d.password.Reveal(), d.tls.ServerName, false), nil
+		return smtp.PlainAuth("", s.username, s.password.Reveal(), s.tls.ServerName, false), nil
 	case slices.Contains(offered, "LOGIN"):
-		return smtp.LoginAuth(d.username, d.password.Reveal(), d.tls.ServerName, false), nil
+		return smtp.LoginAuth(s.username, s.password.Reveal(), s.tls.ServerName, false), nil
 	case takesToken:
 		return nil, &RefusedError{Permanent: true, text: "the mail server offers a login with a token, but none with a password: " + useOAuth}
 	}
@@ -102,19 +102,19 @@ func (a *longResponseAuth) Next(challenge []byte, more bool) ([]byte, error) {
 const tokenPartLength = 12
 
 // secretsToHide returns the strings that must not appear in errors: the credential in every form in which it is sent, in lower case.
-func (d *smtpSession) secretsToHide() []secret.Value {
+func (s *smtpSession) secretsToHide() []secret.Value {
 	var parts []secret.Value
 	add := func(part string) { parts = append(parts, secret.New(strings.ToLower(part))) }
 	encode := func(text string) string { return base64.RawStdEncoding.EncodeToString([]byte(text)) }
 
-	if password := d.password.Reveal(); password != "" {
+	if password := s.password.Reveal(); password != "" {
 		add(password)
 		add(encode(password))
-		add(encode("\x00" + d.username + "\x00" + password))
+		add(encode("\x00" + s.username + "\x00" + password))
 	}
 
-	if token := d.token.Reveal(); token != "" {
-		for _, form := range []string{token, encode("user=" + d.username + "\x01auth=Bearer " + token + "\x01\x01")} {
+	if token := s.token.Reveal(); token != "" {
+		for _, form := range []string{token, encode("user=" + s.username + "\x01auth=Bearer " + token + "\x01\x01")} {
 			for ; len(form) >= 2*tokenPartLength; form = form[tokenPartLength:] {
 				add(form[:tokenPartLength])
 			}

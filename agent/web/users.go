@@ -92,24 +92,24 @@ const challengeHeader = "WWW-Authenticate"
 // A discard401Writer is a ResponseWriter that ignores everything after a WWW-Authenticate header has been set.
 type discard401Writer struct{ w http.ResponseWriter }
 
-func (f discard401Writer) challenged() bool { return f.w.Header().Get(challengeHeader) != "" }
+func (w discard401Writer) challenged() bool { return w.w.Header().Get(challengeHeader) != "" }
 
-func (f discard401Writer) Header() http.Header {
-	if f.challenged() {
+func (w discard401Writer) Header() http.Header {
+	if w.challenged() {
 		return http.Header{}
 	}
-	return f.w.Header()
+	return w.w.Header()
 }
 
-func (f discard401Writer) WriteHeader(status int) {
-	if !f.challenged() {
-		f.w.WriteHeader(status)
+func (w discard401Writer) WriteHeader(status int) {
+	if !w.challenged() {
+		w.w.WriteHeader(status)
 	}
 }
 
-func (f discard401Writer) Write(p []byte) (int, error) {
-	if f.challenged() {
+func (w discard401Writer) Write(p []byte) (int, error) {
+	if w.challenged() {
 		return len(p), nil
 	}
-	return f.w.Write(p)
+	return w.w.Write(p)
 }

@@ -23,8 +23,8 @@ type ClientSecretFields struct {
 }
 
 // hasAnyRequiredField reports whether the write gives a value to one of the four fields that a client secret needs.
-func (p ClientSecretFields) hasAnyRequiredField() bool {
-	return p.ID.HasValue() || p.Secret.HasValue() || p.TokenURL.HasValue() || p.Scope.HasValue()
+func (f ClientSecretFields) hasAnyRequiredField() bool {
+	return f.ID.HasValue() || f.Secret.HasValue() || f.TokenURL.HasValue() || f.Scope.HasValue()
 }
 
 // applyClient applies the fields of a client secret. The client ID becomes the user name.

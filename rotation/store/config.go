@@ -33,8 +33,8 @@ const (
 )
 
 // PasswordsEnd returns password_end_date as a time, or zero for PasswordsNeverEnd.
-func (s Config) PasswordsEnd() time.Time {
-	at, err := time.Parse(time.DateOnly, cmp.Or(s.PasswordEndDate, DefaultPasswordEnd))
+func (c Config) PasswordsEnd() time.Time {
+	at, err := time.Parse(time.DateOnly, cmp.Or(c.PasswordEndDate, DefaultPasswordEnd))
 	if err != nil { // the value is PasswordsNeverEnd
 		return time.Time{}
 	}
@@ -45,18 +45,18 @@ func (s Config) PasswordsEnd() time.Time {
 const DefaultAuditRetention = 400 * account.Day
 
 // Retention returns how long audit events are kept.
-func (s Config) Retention() time.Duration { return cmp.Or(s.AuditRetention, DefaultAuditRetention) }
+func (c Config) Retention() time.Duration { return cmp.Or(c.AuditRetention, DefaultAuditRetention) }
 
 // DefaultLookupPeriod is how often the engine looks up users in an identity domain by default. A lockout should be reported within two
 // minutes, and this leaves one of them to the agent.
 const DefaultLookupPeriod = time.Minute
 
 // EffectiveLookupPeriod returns how often the engine looks up users in an identity domain, or 0 if the periodic lookups are turned off.
-func (s Config) EffectiveLookupPeriod() time.Duration {
-	if s.LookupPeriod == nil {
+func (c Config) EffectiveLookupPeriod() time.Duration {
+	if c.LookupPeriod == nil {
 		return DefaultLookupPeriod
 	}
-	return *s.LookupPeriod
+	return *c.LookupPeriod
 }
 
 // ResetConfig restores the default settings. It works even if the stored settings are damaged and the mount cannot load.

@@ -23,25 +23,25 @@ type ReaderNameCache struct {
 
 // RecordReader returns a client's name, and reports whether this is the client's first read of the integration today. On that first read,
 // it calls lookUp to get the name.
-func (d *ReaderNameCache) RecordReader(integration, entity, displayName string, lookUp func() string) (name string, first bool) {
+func (c *ReaderNameCache) RecordReader(integration, entity, displayName string, lookUp func() string) (name string, first bool) {
 	key := readerKey{integration, entity, displayName}
 	today := clock.Now().Truncate(account.Day)
-	d.mu.Lock()
-	if !d.day.Equal(today) || len(d.names) >= maxDailyReaders {
-		d.day = today
-		d.names = map[readerKey]string{}
+	c.mu.Lock()
+	if !c.day.Equal(today) || len(c.names) >= maxDailyReaders {
+		c.day = today
+		c.names = map[readerKey]string{}
 	}
 
-	name, found := d.names[key]
-	d.mu.Unlock()
+	name, found := c.names[key]
+	c.mu.Unlock()
 	if found {
 		return name, false
 	}
 
 	name = lookUp()
-	d.mu.Lock()
-	defer d.mu.Unlock()
+	c.mu.Lock()
+	defer c.mu.Unlock()
 
-	d.names[key] = name
+	c.names[key] = name
 	return name, true
 }

@@ -32,8 +32,8 @@ type jsonStorage struct {
 }
 
 // get reads an entry into target and reports whether it exists.
-func (d jsonStorage) get(ctx context.Context, key string, target storedStruct) (bool, error) {
-	entry, err := d.storage.Get(ctx, key)
+func (s jsonStorage) get(ctx context.Context, key string, target storedStruct) (bool, error) {
+	entry, err := s.storage.Get(ctx, key)
 	if err != nil {
 		return false, fmt.Errorf("read %s from storage: %w", keyDisplayName(key), storageError{err})
 	}
@@ -54,14 +54,14 @@ func (d jsonStorage) get(ctx context.Context, key string, target storedStruct) (
 }
 
 // putOrDelete stores value, or deletes the key if value is nil.
-func (d jsonStorage) putOrDelete(ctx context.Context, key string, value storedStruct) error {
+func (s jsonStorage) putOrDelete(ctx context.Context, key string, value storedStruct) error {
 	if value == nil {
-		return d.delete(ctx, key)
+		return s.delete(ctx, key)
 	}
-	return d.put(ctx, key, value)
+	return s.put(ctx, key, value)
 }
 
-func (d jsonStorage) put(ctx context.Context, key string, value storedStruct) error {
+func (s jsonStorage) put(ctx context.Context, key string, value storedStruct) error {
 	value.storedHeader().StorageVersion = passwordStorageVersion
 	if later, is := value.(interface{ minVersion() int }); is {
 		value.storedHeader().StorageVersion = later.minVersion()
@@ -71,30 +71,30 @@ func (d jsonStorage) put(ctx context.Context, key string, value storedStruct) er
 	if err != nil {
 		return fmt.Errorf("encode %s for storage: %w", keyDisplayName(key), err)
 	}
-	if err := d.creds.bypassDuringWrite(key, func() error { return d.storage.Put(ctx, entry) }); err != nil {
+	if err := s.creds.bypassDuringWrite(key, func() error { return s.storage.Put(ctx, entry) }); err != nil {
 		return fmt.Errorf("write %s to storage: %w", keyDisplayName(key), storageError{err})
 	}
 	return nil
 }
 
-func (d jsonStorage) delete(ctx context.Context, key string) error {
-	if err := d.creds.bypassDuringWrite(key, func() error { return d.storage.Delete(ctx, key) }); err != nil {
+func (s jsonStorage) delete(ctx context.Context, key string) error {
+	if err := s.creds.bypassDuringWrite(key, func() error { return s.storage.Delete(ctx, key) }); err != nil {
 		return fmt.Errorf("delete %s from storage: %w", keyDisplayName(key), storageError{err})
 	}
 	return nil
 }
 
-func (d jsonStorage) list(ctx context.Context, prefix string) ([]string, error) {
-	names, err := d.storage.List(ctx, prefix)
+func (s jsonStorage) list(ctx context.Context, prefix string) ([]string, error) {
+	names, err := s.storage.List(ctx, prefix)
 	if err != nil {
 		return nil, fmt.Errorf("list %s in storage: %w", keyDisplayName(prefix), storageError{err})
 	}
 	return names, nil
 }
 
-func (d jsonStorage) loadLedger(ctx context.Context, user account.ID) (lockout.Ledger, error) {
+func (s jsonStorage) loadLedger(ctx context.Context, user account.ID) (lockout.Ledger, error) {
 	var entry ledgerEntry
-	_, err := d.get(ctx, ledgerKey(user), &entry)
+	_, err := s.get(ctx, ledgerKey(user), &entry)
 	return entry.Ledger, err
 }
 

@@ -98,32 +98,32 @@ type stateAndAccessKind struct {
 //
 // Counts does not hold c.mu while it counts, because a writer would wait for that lock, and all readers would then wait for the writer. An
 // integration that changes during the count gets a later revision or epoch than the one recorded here, so the next call counts it again.
-func (t *stateAndAccessCounter) Counts(c *Cache, judge func(account.Snapshot) account.State) (states, access map[string]any) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
+func (s *stateAndAccessCounter) Counts(c *Cache, judge func(account.Snapshot) account.State) (states, access map[string]any) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 
-	for _, name := range t.takeChangedNames(c) {
-		t.count(c, name, judge)
+	for _, name := range s.takeChangedNames(c) {
+		s.count(c, name, judge)
 	}
-	return nonZeroCounts(t.states), nonZeroCounts(t.access)
+	return nonZeroCounts(s.states), nonZeroCounts(s.access)
 }
 
 // takeChangedNames returns the integrations that have changed since its last call, or all of them if the cache's epoch has changed. It
-// saves the cache's revision for the next call. The caller must hold t.mu.
-func (t *stateAndAccessCounter) takeChangedNames(c *Cache) []string {
+// saves the cache's revision for the next call. The caller must hold s.mu.
+func (s *stateAndAccessCounter) takeChangedNames(c *Cache) []string {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 
-	changed := c.namesChangedSince(t.countedCacheRevision)
-	if t.cacheEpoch != c.epoch {
-		t.countedAs = make(map[string]stateAndAccessKind, len(c.integrations))
-		t.states = map[account.State]int{}
-		t.access = map[account.AccessKind]int{}
+	changed := c.namesChangedSince(s.countedCacheRevision)
+	if s.cacheEpoch != c.epoch {
+		s.countedAs = make(map[string]stateAndAccessKind, len(c.integrations))
+		s.states = map[account.State]int{}
+		s.access = map[account.AccessKind]int{}
 		changed = slices.Collect(maps.Keys(c.integrations))
 	}
 
-	t.cacheEpoch = c.epoch
-	t.countedCacheRevision = c.revision
+	s.cacheEpoch = c.epoch
+	s.countedCacheRevision = c.revision
 	return changed
 }
 
@@ -138,18 +138,18 @@ func nonZeroCounts[Key ~string](counts map[Key]int) map[string]any {
 	return all
 }
 
-// count updates the totals for one integration, which may have been deleted. The caller must hold t.mu.
-func (t *stateAndAccessCounter) count(c *Cache, name string, judge func(account.Snapshot) account.State) {
-	if before, found := t.countedAs[name]; found {
-		delete(t.countedAs, name)
-		t.states[before.state]--
-		t.access[before.access]--
+// count updates the totals for one integration, which may have been deleted. The caller must hold s.mu.
+func (s *stateAndAccessCounter) count(c *Cache, name string, judge func(account.Snapshot) account.State) {
+	if before, found := s.countedAs[name]; found {
+		delete(s.countedAs, name)
+		s.states[before.state]--
+		s.access[before.access]--
 	}
 
 	if snapshot, found := c.Snapshot(name); found {
 		as := stateAndAccessKind{judge(snapshot), snapshot.AccessKind()}
-		t.countedAs[name] = as
-		t.states[as.state]++
-		t.access[as.access]++
+		s.countedAs[name] = as
+		s.states[as.state]++
+		s.access[as.access]++
 	}
 }

@@ -74,11 +74,11 @@ func (c *Cache) HasUnsavedRead(name string) bool {
 }
 
 // mergedReaders merges the stored readers with those in memory.
-func (u *readTracker) mergedReaders(name string, stored []PasswordReader) []PasswordReader {
-	u.mu.Lock()
-	defer u.mu.Unlock()
+func (t *readTracker) mergedReaders(name string, stored []PasswordReader) []PasswordReader {
+	t.mu.Lock()
+	defer t.mu.Unlock()
 
-	r, found := u.byName[name]
+	r, found := t.byName[name]
 	if !found && len(stored) == 0 {
 		return nil
 	}
@@ -140,11 +140,11 @@ type SecretReadStats struct {
 }
 
 // recordPasswordRead records a password read, and reports whether it is the first in 24 hours. The entity is empty for a root token.
-func (u *readTracker) recordPasswordRead(name, entity, displayName string, now time.Time) (first bool) {
-	u.mu.Lock()
-	defer u.mu.Unlock()
+func (t *readTracker) recordPasswordRead(name, entity, displayName string, now time.Time) (first bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
 
-	r := u.getOrCreateReads(name, now)
+	r := t.getOrCreateReads(name, now)
 	first = now.Sub(r.lastPasswordReadAt) > account.Day
 	r.lastPasswordReadAt = now
 	r.readers = withReader(r.readers, PasswordReader{displayName, entity, now.UTC().Truncate(time.Second)})
@@ -162,35 +162,35 @@ func (r *integrationReads) countNonTokenRead(entity string, now time.Time) {
 	}
 }
 
-func (u *readTracker) getOrCreateReads(name string, now time.Time) *integrationReads {
-	u.initOnce(now)
-	if u.byName[name] == nil {
-		u.byName[name] = &integrationReads{}
+func (t *readTracker) getOrCreateReads(name string, now time.Time) *integrationReads {
+	t.initOnce(now)
+	if t.byName[name] == nil {
+		t.byName[name] = &integrationReads{}
 	}
-	return u.byName[name]
+	return t.byName[name]
 }
 
 // recordTokenRead records a request for a token, and reports whether it is the first in 24 hours.
-func (u *readTracker) recordTokenRead(name string, now time.Time) (first bool) {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	r := u.getOrCreateReads(name, now)
+func (t *readTracker) recordTokenRead(name string, now time.Time) (first bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	r := t.getOrCreateReads(name, now)
 	first = now.Sub(r.lastTokenRequestAt) > account.Day
 	r.lastTokenRequestAt = now
 	return first
 }
 
 // lastReads returns the times of the last reads, from storage or memory, whichever is later.
-func (u *readTracker) lastReads(name string, stored cachedRecordEntry) account.Usage {
+func (t *readTracker) lastReads(name string, stored cachedRecordEntry) account.Usage {
 	last := account.Usage{TokenReadAt: stored.tokenReadAt}
 	for _, reader := range stored.passwordReaders {
 		last.PasswordReadAt = clock.Later(last.PasswordReadAt, reader.LastReadAt)
 	}
 
-	u.mu.Lock()
-	defer u.mu.Unlock()
+	t.mu.Lock()
+	defer t.mu.Unlock()
 
-	if r, found := u.byName[name]; found {
+	if r, found := t.byName[name]; found {
 		last.PasswordReadAt = clock.Later(last.PasswordReadAt, r.lastPasswordReadAt)
 		last.TokenReadAt = clock.Later(last.TokenReadAt, r.lastTokenRequestAt)
 	}
@@ -228,20 +228,20 @@ func (s *Store) RecordTokenRead(name string) {
 	}
 }
 
-func (u *readTracker) recordPasswordStateQuery(name string, now time.Time) {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	if r, found := u.byName[name]; found {
+func (t *readTracker) recordPasswordStateQuery(name string, now time.Time) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if r, found := t.byName[name]; found {
 		r.lastPasswordStateReadAt = now
 	}
 }
 
 // passwordStateReadRecently reports whether a client read password_state within the last account.RotationNotice, and so may still rely on the
 // answer.
-func (u *readTracker) passwordStateReadRecently(name string, now time.Time) bool {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	r, found := u.byName[name]
+func (t *readTracker) passwordStateReadRecently(name string, now time.Time) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	r, found := t.byName[name]
 	return found && now.Sub(r.lastPasswordStateReadAt) < account.RotationNotice
 }
 
@@ -267,20 +267,20 @@ func (r *integrationReads) counter(hour int64) *hourOfReads {
 	return &r.hours[free]
 }
 
-func (u *readTracker) initOnce(now time.Time) {
-	if u.byName == nil {
-		u.byName = map[string]*integrationReads{}
-		u.trackingSince = now
+func (t *readTracker) initOnce(now time.Time) {
+	if t.byName == nil {
+		t.byName = map[string]*integrationReads{}
+		t.trackingSince = now
 	}
 }
 
-func (u *readTracker) report(name string, now time.Time) SecretReadStats {
-	u.mu.Lock()
-	defer u.mu.Unlock()
+func (t *readTracker) report(name string, now time.Time) SecretReadStats {
+	t.mu.Lock()
+	defer t.mu.Unlock()
 
-	u.initOnce(now)
-	report := SecretReadStats{Since: u.trackingSince}
-	r, found := u.byName[name]
+	t.initOnce(now)
+	report := SecretReadStats{Since: t.trackingSince}
+	r, found := t.byName[name]
 	if !found {
 		return report
 	}
@@ -300,10 +300,10 @@ func (u *readTracker) report(name string, now time.Time) SecretReadStats {
 	return report
 }
 
-func (u *readTracker) forget(name string) {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	delete(u.byName, name)
+func (t *readTracker) forget(name string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	delete(t.byName, name)
 }
 
 // SecretReadStats returns the reads of an integration's password or client secret in the last 24 hours.

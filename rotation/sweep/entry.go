@@ -30,25 +30,25 @@ func newJobState(name string) *jobState {
 }
 
 // nextRunAt returns when the job runs next, or zero if it is not scheduled.
-func (e *jobState) nextRunAt() time.Time {
-	at := e.times.DueAt
-	if at.IsZero() || (!e.times.StatusChangeAt.IsZero() && e.times.StatusChangeAt.Before(at)) {
-		at = e.times.StatusChangeAt
+func (s *jobState) nextRunAt() time.Time {
+	at := s.times.DueAt
+	if at.IsZero() || (!s.times.StatusChangeAt.IsZero() && s.times.StatusChangeAt.Before(at)) {
+		at = s.times.StatusChangeAt
 	}
 	if at.IsZero() {
 		return at
 	}
-	return clock.Later(at, e.notBefore)
+	return clock.Later(at, s.notBefore)
 }
 
-func (e *jobState) isDue(now time.Time) bool {
-	return !e.times.DueAt.IsZero() && !e.times.DueAt.After(now)
+func (s *jobState) isDue(now time.Time) bool {
+	return !s.times.DueAt.IsZero() && !s.times.DueAt.After(now)
 }
 
 // earliest returns the earliest non-zero time, or zero if there is none.
-func (t JobSchedule) earliest() time.Time {
-	first := t.DueAt
-	for _, at := range []time.Time{t.StatusChangeAt, t.NextCheckSlotAt} {
+func (s JobSchedule) earliest() time.Time {
+	first := s.DueAt
+	for _, at := range []time.Time{s.StatusChangeAt, s.NextCheckSlotAt} {
 		if first.IsZero() || (!at.IsZero() && at.Before(first)) {
 			first = at
 		}

@@ -57,17 +57,17 @@ type transformReader struct {
 	err            error
 }
 
-func (f *transformReader) Read(p []byte) (int, error) {
-	for f.out.Len() <= f.holdBackBytes && f.err == nil && len(p) > 0 {
-		n, err := f.src.Read(p)
-		f.err = cmp.Or(f.transformPiece(p[:n], errors.Is(err, io.EOF)), err)
-		if errors.Is(f.err, io.EOF) {
-			f.holdBackBytes = 0
+func (r *transformReader) Read(p []byte) (int, error) {
+	for r.out.Len() <= r.holdBackBytes && r.err == nil && len(p) > 0 {
+		n, err := r.src.Read(p)
+		r.err = cmp.Or(r.transformPiece(p[:n], errors.Is(err, io.EOF)), err)
+		if errors.Is(r.err, io.EOF) {
+			r.holdBackBytes = 0
 		}
 	}
 
-	if f.out.Len() <= f.holdBackBytes {
-		return 0, f.err
+	if r.out.Len() <= r.holdBackBytes {
+		return 0, r.err
 	}
-	return f.out.Read(p[:min(len(p), f.out.Len()-f.holdBackBytes)])
+	return r.out.Read(p[:min(len(p), r.out.Len()-r.holdBackBytes)])
 }

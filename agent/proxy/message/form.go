@@ -16,24 +16,24 @@ var loginPage = regexp.MustCompile(`/(j_security_check|auth_cred_submit)($|[^\w.
 	`^/admin/v1/(password|http)authenticator`)
 
 // IsLoginPage reports whether the path only serves to log in, so that any request body must be assumed to contain a login.
-func (s NormalizedPath) IsLoginPage() bool {
-	if s.isREST() && !s.contains("/j_") && !s.hasPrefix("/oam/") { // spares most requests the regular expression
+func (p NormalizedPath) IsLoginPage() bool {
+	if p.isREST() && !p.contains("/j_") && !p.hasPrefix("/oam/") { // spares most requests the regular expression
 		return false
 	}
-	return loginPage.MatchString(string(s))
+	return loginPage.MatchString(string(p))
 }
 
 // passwordNames returns the lower-case names of the query and form fields in which the service expects the password of a login.
-func (s NormalizedPath) passwordNames() []string {
+func (p NormalizedPath) passwordNames() []string {
 	names := []string{"j_password", "nqpassword", "_xpass"}
 	switch {
-	case s.IsLoginPage():
+	case p.IsLoginPage():
 		return append(names, "passwd", "password", "pwd", "client_secret")
-	case s.hasPrefix("/xmlpserver/services/") && !s.isREST(): // these SOAP services also take an operation's parameters from the query
+	case p.hasPrefix("/xmlpserver/services/") && !p.isREST(): // these SOAP services also take an operation's parameters from the query
 		return append(names, "passwd", "password", "adminpassword")
-	case s.isPublisher(), s.isAnalytics():
+	case p.isPublisher(), p.isAnalytics():
 		return append(names, "passwd")
-	case s.isREST():
+	case p.isREST():
 		return nil
 	}
 
@@ -41,8 +41,8 @@ func (s NormalizedPath) passwordNames() []string {
 }
 
 // HasLoginParameter reports whether a query string has the password of a login.
-func (s NormalizedPath) HasLoginParameter(query string) bool {
-	form := FormScanner{passwordNames: s.passwordNames()}
+func (p NormalizedPath) HasLoginParameter(query string) bool {
+	form := FormScanner{passwordNames: p.passwordNames()}
 	return form.passwordNames != nil && form.ScanForLogin([]byte(query))
 }
 

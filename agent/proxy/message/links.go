@@ -70,12 +70,12 @@ const (
 )
 
 // LinkFormatOf returns the format of the response body. The query is the request's raw query string.
-func (s NormalizedPath) LinkFormatOf(query string, response *http.Response) LinkFormat {
+func (p NormalizedPath) LinkFormatOf(query string, response *http.Response) LinkFormat {
 	media := MediaType(response.Header.Get("Content-Type"))
 	switch {
-	case s.transfersFiles(), response.StatusCode == http.StatusPartialContent:
+	case p.transfersFiles(), response.StatusCode == http.StatusPartialContent:
 		return Opaque
-	case s.IsDescription(query) && response.Request.Method == http.MethodGet:
+	case p.IsDescription(query) && response.Request.Method == http.MethodGet:
 		return XML
 	case response.Header.Get("Content-Disposition") != "":
 		return Opaque

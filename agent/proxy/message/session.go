@@ -20,15 +20,15 @@ const (
 )
 
 // PodComponent returns the part of the pod whose sessions are valid for the path, or "" if there is none.
-func (s NormalizedPath) PodComponent() PodComponent {
+func (p NormalizedPath) PodComponent() PodComponent {
 	switch {
-	case s.isREST(), s.hasSuffix("wssservice"):
+	case p.isREST(), p.hasSuffix("wssservice"):
 		return ""
-	case s.isPublisher():
+	case p.isPublisher():
 		return Publisher
-	case s.isAnalytics():
+	case p.isAnalytics():
 		return Analytics
-	case s.hasPrefix("/cs/"), s.hasPrefix("/idcws/"), s.hasPrefix("/idcnativews/"):
+	case p.hasPrefix("/cs/"), p.hasPrefix("/idcws/"), p.hasPrefix("/idcnativews/"):
 		return ContentServer
 	}
 
