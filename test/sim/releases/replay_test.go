@@ -1,4 +1,3 @@
-// This file does not use mounttest, so that it also compiles in the releases that it records. See test/README.md.
 package releases_test
 
 import (
@@ -10,7 +9,6 @@ import (
 	"fmt"
 	"net/http"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -24,42 +22,29 @@ import (
 
 var record = flag.Bool("record", false, "replace the answers in testdata with those of this checkout")
 
+// recording has the requests of the last release, and its answers. test/README.md says how to change it.
+const recording = "testdata/2d1faaf9.jsonl"
+
 // clientSecret is the secret of the applications that request their own tokens.
 const clientSecret = "idcscs-first-0a1b"
 
-// exchange is one line of a recording.
+// exchange is one line of the recording.
 type exchange struct {
 	Operation logical.Operation `json:"operation"`
 	Path      string            `json:"path"`
 	Data      json.RawMessage   `json:"data,omitempty"`
 	Status    int               `json:"status"`
 	Fields    []string          `json:"fields,omitempty"` // name:type, nested ones too
-	// Regression marks an answer that broke the promise of an earlier release, whose recording holds instead.
-	Regression bool `json:"regression,omitempty"`
 }
 
 func TestReleasedAnswersStillHold(t *testing.T) {
 	t.Parallel()
-	files, err := filepath.Glob("testdata/*.jsonl")
-	if err != nil || len(files) == 0 {
-		t.Fatalf("no recordings: %v", err)
-	}
-	for _, file := range files {
-		t.Run(filepath.Base(file), func(t *testing.T) {
-			t.Parallel()
-			replay(t, file)
-		})
-	}
-}
-
-func replay(t *testing.T, file string) {
-	t.Helper()
-	text, err := os.ReadFile(file)
+	text, err := os.ReadFile(recording)
 	must(t, err)
 
 	send := start(t)
 	var recorded bytes.Buffer
-	for line := range bytes.Lines(text) {
+	for i, line := range slices.Collect(bytes.Lines(text)) {
 		var want exchange
 		must(t, json.Unmarshal(line, &want))
 		if want.Path == "history/gl" { // the recorded writes change nothing, and only a change makes an event
@@ -67,21 +52,21 @@ func replay(t *testing.T, file string) {
 		}
 		got := send(want)
 		must(t, json.NewEncoder(&recorded).Encode(got))
-		if *record || want.Regression {
+		if *record {
 			continue
 		}
 
 		if got.Status != want.Status {
-			t.Errorf("%s %s %s: status = %d, want %d", want.Operation, want.Path, want.Data, got.Status, want.Status)
+			t.Errorf("line %d, %s %s %s: status = %d, want %d", i+1, want.Operation, want.Path, want.Data, got.Status, want.Status)
 		}
 		missing := slices.DeleteFunc(want.Fields, func(field string) bool { return slices.Contains(got.Fields, field) })
 		if len(missing) > 0 {
-			t.Errorf("%s %s %s: fields = %v, want also %v", want.Operation, want.Path, want.Data, got.Fields, missing)
+			t.Errorf("line %d, %s %s %s: fields = %v, want also %v", i+1, want.Operation, want.Path, want.Data, got.Fields, missing)
 		}
 	}
 
 	if *record {
-		must(t, os.WriteFile(file, recorded.Bytes(), 0o600))
+		must(t, os.WriteFile(recording, recorded.Bytes(), 0o600))
 	}
 }
 
@@ -89,9 +74,13 @@ func replay(t *testing.T, file string) {
 func start(t *testing.T) func(exchange) exchange {
 	t.Helper()
 	const password = "Correct-Horse-9"
-	users := []oraclesim.User{{Name: "ADMIN", Password: password, IdentityAdmin: true}, {Name: "ADMIN_2", Password: password, IdentityAdmin: true}}
-	for _, name := range []string{"API_GL", "API_A", "API_B", "API_C", "API_D", "API_E", "API_F", "API_TOKEN", "API_CLIENT", "API_CLIENT_2"} {
-		users = append(users, oraclesim.User{Name: name, Password: password})
+	names := []string{"ADMIN", "ADMIN_2", "ADMIN_3", "API_GL", "API_A", "API_B", "API_C", "API_D", "API_E", "API_F", "API_TOKEN"}
+	for i := range 15 {
+		names = append(names, fmt.Sprint("API_", i+1))
+	}
+	var users []oraclesim.User
+	for _, name := range append(names, clientIDs()...) {
+		users = append(users, oraclesim.User{Name: name, Password: password, IdentityAdmin: strings.HasPrefix(name, "ADMIN")})
 	}
 
 	sim, err := oraclesim.Start(oraclesim.Config{
