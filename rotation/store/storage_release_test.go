@@ -2,6 +2,7 @@ package store_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -18,7 +19,7 @@ import (
 // whose directory has rotated its own password, a retired password, and a hold.
 func TestStorageOfReleasesOpens(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, openRelease, "511a03e", "6d67d466", "d24cafb7", "26a7c401", "7e167ad5", "a6eb7c19", "093c1865", "ad3cd29c", "a4e61278")
+	forReleasesSince(t, "511a03e", openRelease)
 }
 
 func openRelease(t *testing.T, file string) {
@@ -100,7 +101,7 @@ func sweepToTheEnd(m *mounttest.Mount) {
 // TestReleasedSettingsAndLockSurviveUpgrade checks what the mounts of d24cafb7 and later store beyond those of earlier releases.
 func TestReleasedSettingsAndLockSurviveUpgrade(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, checkSettingsAndLock, "d24cafb7", "26a7c401", "7e167ad5", "a6eb7c19", "093c1865", "ad3cd29c", "a4e61278")
+	forReleasesSince(t, "d24cafb7", checkSettingsAndLock)
 }
 
 func checkSettingsAndLock(t *testing.T, file string) {
@@ -124,7 +125,7 @@ func checkSettingsAndLock(t *testing.T, file string) {
 // TestReleasedChangeByHandSurvivesUpgrade finishes a change of a password that began with a released commit.
 func TestReleasedChangeByHandSurvivesUpgrade(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, finishChangeByHand, "26a7c401", "7e167ad5", "a6eb7c19", "093c1865", "ad3cd29c", "a4e61278")
+	forReleasesSince(t, "26a7c401", finishChangeByHand)
 }
 
 func finishChangeByHand(t *testing.T, file string) {
@@ -147,7 +148,7 @@ func finishChangeByHand(t *testing.T, file string) {
 
 func TestReleasedProbeSurvivesUpgrade(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, checkProbe, "7e167ad5", "a6eb7c19", "093c1865", "ad3cd29c", "a4e61278")
+	forReleasesSince(t, "7e167ad5", checkProbe)
 }
 
 func checkProbe(t *testing.T, file string) {
@@ -167,7 +168,7 @@ func checkProbe(t *testing.T, file string) {
 
 func TestReleasedForbiddenModuleSurvivesUpgrade(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, checkForbiddenModule, "7e167ad5", "a6eb7c19", "093c1865", "ad3cd29c", "a4e61278")
+	forReleasesSince(t, "7e167ad5", checkForbiddenModule)
 }
 
 func checkForbiddenModule(t *testing.T, file string) {
@@ -187,7 +188,7 @@ func checkForbiddenModule(t *testing.T, file string) {
 
 func TestReleasedExplanationsSurviveUpgrade(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, checkExplanations, "a6eb7c19", "093c1865", "ad3cd29c", "a4e61278")
+	forReleasesSince(t, "a6eb7c19", checkExplanations)
 }
 
 func checkExplanations(t *testing.T, file string) {
@@ -214,7 +215,7 @@ func checkExplanations(t *testing.T, file string) {
 
 func TestReleasedFaultsSurviveUpgrade(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, checkFaults, "a6eb7c19", "093c1865", "ad3cd29c", "a4e61278")
+	forReleasesSince(t, "a6eb7c19", checkFaults)
 }
 
 func checkFaults(t *testing.T, file string) {
@@ -239,7 +240,7 @@ func checkFaults(t *testing.T, file string) {
 
 func TestReleasedMissedWindowSurvivesUpgrade(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, checkMissedWindow, "a6eb7c19", "093c1865", "ad3cd29c", "a4e61278")
+	forReleasesSince(t, "a6eb7c19", checkMissedWindow)
 }
 
 func checkMissedWindow(t *testing.T, file string) {
@@ -256,7 +257,7 @@ func checkMissedWindow(t *testing.T, file string) {
 
 func TestReleasedInheritedLifetimeSurvivesUpgrade(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, checkInheritedLifetime, "a6eb7c19", "093c1865", "ad3cd29c", "a4e61278")
+	forReleasesSince(t, "a6eb7c19", checkInheritedLifetime)
 }
 
 func checkInheritedLifetime(t *testing.T, file string) {
@@ -271,7 +272,7 @@ func checkInheritedLifetime(t *testing.T, file string) {
 
 func TestReleasedRefusalOfTokenSurvivesUpgrade(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, checkRefusalOfToken, "093c1865", "ad3cd29c", "a4e61278")
+	forReleasesSince(t, "093c1865", checkRefusalOfToken)
 }
 
 func checkRefusalOfToken(t *testing.T, file string) {
@@ -288,7 +289,7 @@ func checkRefusalOfToken(t *testing.T, file string) {
 // the password of passwordread.
 func TestReleasedReadsSurviveUpgrade(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, checkReads, "093c1865", "ad3cd29c", "a4e61278")
+	forReleasesSince(t, "093c1865", checkReads)
 }
 
 func checkReads(t *testing.T, file string) {
@@ -332,7 +333,7 @@ func checkReads(t *testing.T, file string) {
 
 func TestReleasedDeadlineSurvivesUpgrade(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, checkDeadline, "ad3cd29c", "a4e61278")
+	forReleasesSince(t, "ad3cd29c", checkDeadline)
 }
 
 func checkDeadline(t *testing.T, file string) {
@@ -346,7 +347,7 @@ func checkDeadline(t *testing.T, file string) {
 // In these mounts, a proxy has reported three failed logins, and Oracle has then rejected the engine's check.
 func TestReleasedReportOfProxySurvivesUpgrade(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, checkReportOfProxy, "ad3cd29c", "a4e61278")
+	forReleasesSince(t, "ad3cd29c", checkReportOfProxy)
 }
 
 func checkReportOfProxy(t *testing.T, file string) {
@@ -360,10 +361,15 @@ func checkReportOfProxy(t *testing.T, file string) {
 	mounttest.AssertFields(t, "the credential", creds, map[string]any{"password_state": "refused", "failed_logins": 1, "reported_logins": 3})
 }
 
-// In this mount, the secret of client was regenerated 360 days ago, and its policy allows 365.
+// In these mounts, the secret of client was regenerated 360 days ago, and its policy allows 365.
 func TestReleasedClientSecretSurvivesUpgrade(t *testing.T) {
 	t.Parallel()
-	m := openWithClients(t, map[string]string{mounttest.OAuthID: mounttest.OAuthSecret})
+	forReleasesSince(t, "a4e61278", checkClientSecret)
+}
+
+func checkClientSecret(t *testing.T, file string) {
+	t.Helper()
+	m := openWithClients(t, file, map[string]string{mounttest.OAuthID: mounttest.OAuthSecret})
 
 	old := map[string]any{"state": "ok", "reason": "client_secret_old", "client_id": mounttest.OAuthID, "credential_version": 2}
 	mounttest.AssertFields(t, "opened", m.Read("status/client"), old)
@@ -382,10 +388,15 @@ func TestReleasedClientSecretSurvivesUpgrade(t *testing.T) {
 	mounttest.AssertFields(t, "regenerated", m.Read("status/client"), map[string]any{"severity": "ok", "credential_version": 3})
 }
 
-// In this mount, the identity domain has refused the secret of denied, and has answered three checks of silent with a 503.
+// In these mounts, the identity domain has refused the secret of denied, and has answered three checks of silent with a 503.
 func TestReleasedFaultsOfClientSecretsSurviveUpgrade(t *testing.T) {
 	t.Parallel()
-	m := openWithClients(t, map[string]string{"API_DENIED": "idcscs-denied", "API_SILENT": "idcscs-silent"})
+	forReleasesSince(t, "a4e61278", checkFaultsOfClientSecrets)
+}
+
+func checkFaultsOfClientSecrets(t *testing.T, file string) {
+	t.Helper()
+	m := openWithClients(t, file, map[string]string{"API_DENIED": "idcscs-denied", "API_SILENT": "idcscs-silent"})
 
 	for name, want := range map[string]map[string]any{
 		"denied": {"reason": "token_denied", "failing_url": nil},
@@ -397,10 +408,15 @@ func TestReleasedFaultsOfClientSecretsSurviveUpgrade(t *testing.T) {
 	}
 }
 
-// In this mount, moved has gone from a password to a client secret, and left the other way.
+// In these mounts, moved has gone from a password to a client secret, and left the other way.
 func TestReleasedMovesOfClientSecretsSurviveUpgrade(t *testing.T) {
 	t.Parallel()
-	m := openWithClients(t, map[string]string{"API_MOVED_CLIENT": "idcscs-moved"})
+	forReleasesSince(t, "a4e61278", checkMovesOfClientSecrets)
+}
+
+func checkMovesOfClientSecrets(t *testing.T, file string) {
+	t.Helper()
+	m := openWithClients(t, file, map[string]string{"API_MOVED_CLIENT": "idcscs-moved"})
 
 	for name, former := range map[string]string{"moved": "API_MOVED", "left": "API_LEFT_CLIENT"} {
 		mounttest.AssertFields(t, name, m.Read("integrations/"+name), map[string]any{"former_usernames": []string{former}})
@@ -416,10 +432,51 @@ func TestReleasedMovesOfClientSecretsSurviveUpgrade(t *testing.T) {
 	mounttest.AssertFields(t, "the secret that has left", users[0], map[string]any{"is_client_secret": true, "complete": false})
 }
 
+// In these mounts, an unverified write has overwritten the password that the engine generated, which is still the valid one.
+func TestReleasedOverwrittenPasswordSurvivesUpgrade(t *testing.T) {
+	t.Parallel()
+	forReleasesSince(t, "2d1faaf9", checkOverwrittenPassword)
+}
+
+func checkOverwrittenPassword(t *testing.T, file string) {
+	t.Helper()
+	m, _ := openGolden(t, file)
+	mounttest.AssertFields(t, "opened", m.Read("creds/overwritten"), map[string]any{"password": "Mistyped-Horse-1", "credential_version": 3})
+
+	m.Put("reconcile/overwritten", map[string]any{"action": "use_previous"})
+
+	if !m.OracleAccepts(m.Read("creds/overwritten")) {
+		t.Error("an application that reads creds/overwritten cannot log in")
+	}
+}
+
+// In these mounts, the move planned was written twice, and replaced has more events than fit into its record.
+func TestReleasedMoveAndHistorySurviveUpgrade(t *testing.T) {
+	t.Parallel()
+	forReleasesSince(t, "2d1faaf9", checkMoveAndHistory)
+}
+
+func checkMoveAndHistory(t *testing.T, file string) {
+	t.Helper()
+	m, _ := openGolden(t, file)
+
+	mounttest.AssertFields(t, "the move", m.Read("moves/planned"), map[string]any{
+		"server_url": mounttest.Alias(m.Sim.URL()), "new_server_url": "https://localhost:2",
+	})
+	if events, _ := m.Read("history/replaced")["events"].([]any); len(events) != 42 {
+		t.Errorf("the history has %d events, want 42", len(events))
+	}
+}
+
 // TestReleasedMountOpensWhole checks that the report has every stored integration, and the audit record every stored event.
 func TestReleasedMountOpensWhole(t *testing.T) {
 	t.Parallel()
-	m, written := openGolden(t, "testdata/storage-a4e61278.json")
+	forReleasesSince(t, "a4e61278", checkWholeMount)
+}
+
+func checkWholeMount(t *testing.T, file string) {
+	t.Helper()
+	m, written := openGolden(t, file)
 	report := m.Read("report")
 	audit := m.Read("audit")
 
@@ -438,10 +495,10 @@ func TestReleasedMountOpensWhole(t *testing.T) {
 	}
 }
 
-// openWithClients opens the mount of a4e61278, with an identity domain that accepts the secrets, which are given by client ID.
-func openWithClients(t *testing.T, secrets map[string]string) *mounttest.Mount {
+// openWithClients is like openGolden, with an identity domain that accepts the secrets, which are given by client ID.
+func openWithClients(t *testing.T, file string, secrets map[string]string) *mounttest.Mount {
 	t.Helper()
-	m, _ := openGolden(t, "testdata/storage-a4e61278.json")
+	m, _ := openGolden(t, file)
 	for id, secret := range secrets {
 		mounttest.Must(t, m.Sim.Pod().Domain.AddApplication(oraclesim.Application{ID: id, Secret: secret}))
 	}
@@ -466,10 +523,11 @@ func readsIn(t *testing.T, status map[string]any) (days int, readers string) {
 	return daysSince(usage["password_reads_since"]), readers
 }
 
-// forEachRelease runs check in a parallel subtest for each commit, with the file of the mount that it has stored.
-func forEachRelease(t *testing.T, check func(t *testing.T, file string), commits ...string) {
+// forReleasesSince runs check in a parallel subtest for the commit first and each later one, with the file of the mount that it has stored.
+func forReleasesSince(t *testing.T, first string, check func(t *testing.T, file string)) {
 	t.Helper()
-	for _, commit := range commits {
+	commits := []string{"511a03e", "6d67d466", "d24cafb7", "26a7c401", "7e167ad5", "a6eb7c19", "093c1865", "ad3cd29c", "a4e61278", "2d1faaf9"}
+	for _, commit := range commits[slices.Index(commits, first):] {
 		t.Run(commit, func(t *testing.T) {
 			t.Parallel()
 			check(t, "testdata/storage-"+commit+".json")
