@@ -198,8 +198,8 @@ func undatedProblems(after time.Duration) []estate.Status {
 	return append(explainedProblems(after), integration("undated", ok, 1, expires(start.Add(20*day)), assumed))
 }
 
-// clientProblems is like undatedProblems, for the agent of commit a4e61278. That agent also told of three old client secrets, of two whose
-// identity domain is down, and of retried.
+// clientProblems is like undatedProblems, for the agents of commit a4e61278 and later. They also told of three old client secrets, of two
+// whose identity domain is down, and of retried.
 func clientProblems(after time.Duration) []estate.Status {
 	statuses := append(undatedProblems(after), retried(lastTry))
 	for _, name := range []string{"old-a", "old-b", "old-c"} {
@@ -217,6 +217,19 @@ func clientProblems(after time.Duration) []estate.Status {
 	return statuses
 }
 
+// uncheckedProblems is like clientProblems, for the agent of commit 2d1faaf9. That agent also told of the lock of stored, which has been
+// unchecked since an hour before start.
+func uncheckedProblems(after time.Duration) []estate.Status {
+	if after < -time.Hour {
+		return append(clientProblems(after), storedUser(locked, 2))
+	}
+	return append(clientProblems(after), storedUser(account.StateUnchecked, 3))
+}
+
+func storedUser(state account.State, seq int64) estate.Status {
+	return integration("stored", state, seq, on("https://fifth.example.com"), startingAt(-day))
+}
+
 func withClientSecret(s *estate.Status) {
 	s.Access = account.AccessToken
 	s.ClientID = "client-" + s.Name
@@ -230,7 +243,7 @@ func retried(after time.Duration) estate.Status {
 	})
 }
 
-// lastTry is the time from start to the rejected release of which the agent of commit a4e61278 has told.
+// lastTry is the time from start to the rejected release of which the agents of commit a4e61278 and later have told.
 const lastTry = -10 * time.Hour
 
 // storedDeadline is the time from start to the password_end_date that the agents of commit ad3cd29c and later have announced.
@@ -238,6 +251,8 @@ const storedDeadline = 40 * day
 
 func TestStateOfTwoReceiversSendsNothingTwice(t *testing.T) {
 	t.Parallel()
+	// The check of stored finds the lock again, so its alert lasts.
+	lockedAgain := func(after time.Duration) []estate.Status { return append(clientProblems(after), storedUser(locked, 4)) }
 	for commit, stored := range map[string]struct {
 		problems func(time.Duration) []estate.Status
 		deadline *time.Time
@@ -246,6 +261,7 @@ func TestStateOfTwoReceiversSendsNothingTwice(t *testing.T) {
 		"093c1865": {explainedProblems, nil},
 		"ad3cd29c": {undatedProblems, new(start.Add(storedDeadline))},
 		"a4e61278": {clientProblems, new(start.Add(storedDeadline))},
+		"2d1faaf9": {lockedAgain, new(start.Add(storedDeadline))},
 	} {
 		t.Run(commit, func(t *testing.T) {
 			t.Parallel()
@@ -270,7 +286,7 @@ func TestStateOf093c1865KeepsTheQuotationForTheEnd(t *testing.T) {
 
 func TestStateOfReleaseContinuesTheDeadline(t *testing.T) {
 	t.Parallel()
-	forEachStoredState(t, continueDeadline, "ad3cd29c", "a4e61278")
+	forEachStoredState(t, continueDeadline, "ad3cd29c", "a4e61278", "2d1faaf9")
 }
 
 func continueDeadline(t *testing.T, o *office) {
@@ -302,7 +318,7 @@ func continueDeadline(t *testing.T, o *office) {
 
 func TestStateOfReleaseKeepsAnAssumedExpiry(t *testing.T) {
 	t.Parallel()
-	forEachStoredState(t, checkAssumedExpiry, "ad3cd29c", "a4e61278")
+	forEachStoredState(t, checkAssumedExpiry, "ad3cd29c", "a4e61278", "2d1faaf9")
 }
 
 func checkAssumedExpiry(t *testing.T, o *office) {
@@ -314,9 +330,13 @@ func checkAssumedExpiry(t *testing.T, o *office) {
 	}
 }
 
-func TestStateOfA4e61278AnnouncesOnlyTheNextRejectedLogin(t *testing.T) {
+func TestStateOfReleaseAnnouncesOnlyTheNextRejectedLogin(t *testing.T) {
 	t.Parallel()
-	o := officeStoredBy(t, "a4e61278")
+	forEachStoredState(t, checkRejectedLogins, "a4e61278", "2d1faaf9")
+}
+
+func checkRejectedLogins(t *testing.T, o *office) {
+	t.Helper()
 	take := func() []receiver.Message {
 		return slices.DeleteFunc(o.Take("admins"), func(m receiver.Message) bool { return m.Name != "retried" })
 	}
@@ -335,9 +355,13 @@ func TestStateOfA4e61278AnnouncesOnlyTheNextRejectedLogin(t *testing.T) {
 	}
 }
 
-func TestStateOfA4e61278RemindsOfOldSecretsAfterAMonth(t *testing.T) {
+func TestStateOfReleaseRemindsOfOldSecretsAfterAMonth(t *testing.T) {
 	t.Parallel()
-	o := officeStoredBy(t, "a4e61278")
+	forEachStoredState(t, checkReminderOfOldSecrets, "a4e61278", "2d1faaf9")
+}
+
+func checkReminderOfOldSecrets(t *testing.T, o *office) {
+	t.Helper()
 	o.Take("admins")
 
 	var got []string
@@ -351,6 +375,25 @@ func TestStateOfA4e61278RemindsOfOldSecretsAfterAMonth(t *testing.T) {
 	}
 
 	if want := []string{"day 30: reminder of [old-a old-b old-c]"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// A critical alert waits three hours for a check, and one of them has passed in the stored state.
+func TestStateOf2d1faaf9ContinuesTheWaitForACheck(t *testing.T) {
+	t.Parallel()
+	o := officeStoredBy(t, "2d1faaf9")
+	o.Take("admins")
+
+	var got []string
+	for after := 30 * time.Minute; after <= 4*time.Hour; after += 30 * time.Minute {
+		o.seeDeadline(after, storedDeadline, uncheckedProblems(after)...)
+		for _, m := range o.Take("admins") {
+			got = append(got, fmt.Sprintf("%v: %s %s as %s", after, m.Name, m.Kind, m.CloseReason))
+		}
+	}
+
+	if want := []string{"2h0m0s: stored resolved as unchecked"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
