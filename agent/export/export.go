@@ -1,6 +1,6 @@
 // Package export writes the audit record and an inventory of integrations for a period, as CSV and JSON.
 //
-// Events are written page by page, so memory grows only with the number of integrations.
+// Events are written page by page, so memory grows only with the number of integrations. Replacing an export takes a digest of each event.
 package export
 
 import (
@@ -124,22 +124,13 @@ func (e Exporter) writeMount(ctx context.Context, mount estate.Mount, events *ta
 		return Summary{}, nil, err
 	}
 
-	// The engine rounds Generated down to whole seconds, so add one to include the events of that last second.
-	now := mount.ReportGeneratedAt.Add(time.Second)
-	period := Period{From: cmp.Or(e.Period.From, page.CompleteSince), To: clock.Earlier(cmp.Or(e.Period.To, now), now)}
-	if !period.From.Before(period.To) {
-		return Summary{}, nil, fmt.Errorf("the period from %s to %s is empty: correct --from or --to",
-			clock.Stamp(period.From), clock.Stamp(period.To))
+	s, err := e.newSummary(mount, page.CompleteSince)
+	if err != nil {
+		return Summary{}, nil, err
 	}
 
-	s := Summary{
-		Mount:            mount.Path,
-		From:             period.From,
-		To:               period.To,
-		Generated:        mount.ReportGeneratedAt,
-		CompleteSince:    page.CompleteSince,
-		AuditLimitations: auditLimitationTexts(),
-	}
+	now := endOfReport(mount)
+	period := Period{From: s.From, To: s.To}
 	inventory := newComplianceCalculator(period, s.CompleteSince, schedules)
 	dayOfRecord := func(at time.Time) int { return max(0, int(at.Sub(s.CompleteSince).Hours()/24)) + 1 }
 
@@ -170,6 +161,26 @@ func (e Exporter) writeMount(ctx context.Context, mount estate.Mount, events *ta
 	s.countVerdicts(users)
 	return s, users, nil
 }
+
+// newSummary returns the summary of a mount without what only the events can show.
+func (e Exporter) newSummary(mount estate.Mount, completeSince time.Time) (Summary, error) {
+	now := endOfReport(mount)
+	s := Summary{
+		Mount:            mount.Path,
+		From:             cmp.Or(e.Period.From, completeSince),
+		To:               clock.Earlier(cmp.Or(e.Period.To, now), now),
+		Generated:        mount.ReportGeneratedAt,
+		CompleteSince:    completeSince,
+		AuditLimitations: auditLimitationTexts(),
+	}
+	if !s.From.Before(s.To) {
+		return Summary{}, fmt.Errorf("the period from %s to %s is empty: correct --from or --to", clock.Stamp(s.From), clock.Stamp(s.To))
+	}
+	return s, nil
+}
+
+// endOfReport returns the end of the second in which a mount was read. The engine rounds its time down, and that second may have events.
+func endOfReport(mount estate.Mount) time.Time { return mount.ReportGeneratedAt.Add(time.Second) }
 
 // writeEvents writes those of a mount's events that lie in the period, and returns their number.
 func writeEvents(to *tableWriter[Event], events []Event, mount string, period Period) (written int, err error) {

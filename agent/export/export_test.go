@@ -35,6 +35,7 @@ type fakeEngine struct {
 	events   []Event
 	schedule schedule
 	damaged  int
+	since    int // the day from which the record is complete
 	fail     func(query url.Values) error
 }
 
@@ -47,7 +48,7 @@ func (f fakeEngine) Read(_ context.Context, _, _ string, query url.Values, out a
 
 	case *auditEventPage:
 		i, _ := strconv.Atoi(query.Get("after"))
-		*out = auditEventPage{CompleteSince: day(0), Damaged: f.damaged}
+		*out = auditEventPage{CompleteSince: day(f.since), Damaged: f.damaged}
 		if i < len(f.events) {
 			out.Events, out.Next = f.events[i:i+1], strconv.Itoa(i+1)
 		}

@@ -19,11 +19,14 @@ func exportCommand(s *settings) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "export FOLDER",
 		Short: "Write the audit record and an inventory to CSV and JSON files",
-		Long: `Writes four files to FOLDER, and replaces those of an earlier export:
+		Long: `Writes four files to FOLDER:
   events.csv     the rotations, key renewals, changes, changed roles and deletions of the period
   inventory.csv  each Oracle user of the period, and whether it complied with its policy
   summary.csv    the period, the totals, the gaps in the record, and what the engine cannot see
   export.json    the content of the three CSV files, as JSON
+
+Give each export a new, dated folder. An earlier export is replaced only if its files are unchanged,
+and the new one has all of its mounts, periods, pods, users and events.
 
 The export covers every configured mount, and contains no secret. The command needs a token with the
 policy deploy/policies/auditor.hcl or operator.hcl. It stops after 1h, or after the time in
@@ -53,6 +56,11 @@ The exit code is 0 if the files were written, even if some users did not comply.
 
 				x := export.Exporter{Engine: c.engine, Mounts: snapshot.Mounts, Period: period, Progress: bar.Set}
 				if s.dryRun {
+					if len(args) > 0 {
+						if err := x.CheckFolder(ctx, args[0]); err != nil {
+							return fleet.Report{}, err
+						}
+					}
 					summaries, err := x.Write(ctx, func(string) io.Writer { return io.Discard })
 					return exportReport(fleet.Planned, summaries), err
 				}
