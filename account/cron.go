@@ -26,13 +26,20 @@ var errCron = errors.New("must be a cron expression of five fields in UTC (minut
 // errCronNever reports an expression such as 0 0 30 2 *.
 var errCronNever = errors.New("matches no date, so correct the cron expression")
 
+// errCronLastDay reports the L of other schedulers.
+var errCronLastDay = errors.New("cannot use L, because cron has no last day of a month: write a day that every month has, as in 0 2 28 * *")
+
 // ParseCron reads a five-field cron expression in UTC.
 //
 // Time zone prefixes are refused before the parser sees them: robfig/cron v3.0.1 panics on "TZ=0"
 // (TestParseCronRejectsTimeZoneWithoutPanic).
 func ParseCron(text string) (cron.Schedule, error) {
-	if len(text) > maxCronLength || strings.ContainsAny(text, "=@") || len(strings.Fields(text)) != 5 {
+	fields := strings.Fields(text)
+	if len(text) > maxCronLength || strings.ContainsAny(text, "=@") || len(fields) != 5 {
 		return nil, errCron
+	}
+	if strings.ContainsAny(fields[2]+fields[4], "Ll") { // no weekday has an L in its name
+		return nil, errCronLastDay
 	}
 
 	parser := cron.NewParser(cron.Minute | cron.Hour | cron.Dom | cron.Month | cron.Dow)
@@ -64,11 +71,41 @@ func RotationCronWarnings(text string) (warnings []string) {
 			"for once at 02:00 on Saturdays, write 0 2 * * SAT")
 	}
 
-	if spec.Dom&star == 0 && spec.Dow&star == 0 {
+	fields := strings.Fields(text)
+	everyDay := bits.OnesCount64(spec.Dom&^star) == 31
+	everyMonth := bits.OnesCount64(spec.Month&^star) == 12
+	switch {
+	case spec.Dom&star == 0 && spec.Dow&star == 0:
 		warnings = append(warnings, "rotation_schedule rotates on each of its days of the month, and also on each of its weekdays, "+
 			"because cron cannot mean the first Sunday of a month: write * for one of the two")
+	case !everyDay && strings.Contains(fields[2], "/"):
+		warnings = append(warnings, "rotation_schedule does not rotate at a fixed interval, because a step in its third field starts again "+
+			"each month: list the days, or for every 30 days, write rotation_period=30d instead")
+	case !hasAdjacentDays(schedule):
+	case !everyDay:
+		warnings = append(warnings, "rotation_schedule rotates on adjacent days, because it rotates on each of its days of the month: "+
+			"for once at the end of a month, write 0 2 28 * *")
+	case !everyMonth:
+		warnings = append(warnings, "rotation_schedule rotates on adjacent days throughout its months, because it names no day of the month: "+
+			"for once in a quarter, write 0 2 1 */3 *")
+	case strings.Contains(fields[4], "/") && bits.OnesCount64(spec.Dow&^star) < 7:
+		warnings = append(warnings, "rotation_schedule rotates on adjacent days, because a step in its fifth field starts again each week: "+
+			"list the weekdays, or for every two weeks, write rotation_period=14d instead")
 	}
 	return warnings
+}
+
+// hasAdjacentDays reports whether a schedule ever has times on two days in a row.
+func hasAdjacentDays(schedule cron.Schedule) bool {
+	nextDay := func(day time.Time) time.Time { return slotAfter(schedule, day.Add(Day-time.Second)).Truncate(Day) }
+
+	// A common year and a leap year have every end of a month.
+	for day := nextDay(time.Date(2022, 12, 31, 0, 0, 0, 0, time.UTC)); day.Year() <= 2024; day = nextDay(day) {
+		if nextDay(day).Sub(day) == Day {
+			return true
+		}
+	}
+	return false
 }
 
 // sunday is crontab's second number for Sunday, which the parser does not accept.

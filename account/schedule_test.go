@@ -165,7 +165,7 @@ func TestParseCron(t *testing.T) {
 
 func TestParseCronRejectsInvalidExpression(t *testing.T) {
 	t.Parallel()
-	const rule, never = "must be a cron expression of five fields in UTC", "matches no date"
+	const rule, never, last = "must be a cron expression of five fields in UTC", "matches no date", "no last day"
 	for text, words := range map[string]string{
 		"": rule, "* * * *": rule, "* * * * * *": rule, "@hourly": rule, "@every 1m": rule, "@every 1m * * *": rule,
 		"60 * * * *": rule, "* 24 * * *": rule, "* * 0 * *": rule, "* * 32 * *": rule, "* * * 13 *": rule, "* * * * 8": rule,
@@ -173,6 +173,7 @@ func TestParseCronRejectsInvalidExpression(t *testing.T) {
 		"1/99999999999999999999 * * * *": rule, "0 6 * * 1-5; rm": rule, "0 6 * * Montag": rule,
 		strings.Repeat("1,", 200) + "1 * * * *": rule,
 		"0 0 30 2 *":                            never, "0 0 31 4,6,9,11 *": never, "0 0 31 FEB *": never,
+		"0 2 L * *": last, "0 2 15,l * *": last, "0 2 L-1 JUL ?": last, "0 2 LW * *": last, "0 2 ? * 5L": last, "0 2 32 JUL *": rule,
 	} {
 		schedule, err := account.ParseCron(text)
 		if schedule != nil || err == nil || !strings.Contains(err.Error(), words) {
@@ -444,6 +445,21 @@ func TestRotationCronWarnings(t *testing.T) {
 	for schedule, want := range map[string]int{
 		"": 0, "0 2 10 * *": 0, "0 2 * * SAT": 0, "0 2 1,15 */3 *": 0, "0 2 ? * 0": 0, "0 2 * * 7": 0, "5-5 2 * * *": 0,
 		"* 2 * * *": 1, "0 * * * SAT": 1, "0 2,14 1 * *": 1, "0 2 1-7 * 0": 1, "0 2 1-7 * SUN": 1, "0 2 1-7 * */7": 1, "0 */6 1 * 1": 2,
+
+		// Daily, on weekdays, weekly, monthly, twice a month, quarterly and yearly.
+		"0 2 * * *": 0, "0 2 */1 * *": 0, "0 2 1-31 1-12 *": 0, "0 6 * * 1-5": 0, "0 2 * * SAT,SUN": 0, "0 2 * * 1-5/2": 0, "0 2 * * */1": 0,
+		"0 2 * 1-11 SAT": 0, "0 2 31 * *": 0, "0 0 1 * *": 0, "0 2 1,15 * *": 0, "0 2 15,30 * *": 0, "0 2 1 */3 *": 0, "0 2 1,31 */3 *": 0,
+		"0 2 1 JAN,JUL *": 0, "0 2 29 2 *": 0,
+
+		// A step in the days.
+		"0 2 */30 * *": 1, "0 2 */90 * *": 1, "0 2 */14 * *": 1, "0 2 */2 * *": 1, "0 2 1/45 * ?": 1, "0 2 1-31/7 * *": 1, "0 2 * * */2": 1,
+
+		// Adjacent days, also across the end of a month or year.
+		"0 2 28-31 * *": 1, "0 2 1-7 * *": 1, "0 0 14,15 * *": 1, "59 23 1,31 * *": 1, "0 2 1,30 * *": 1, "0 2 1,28 * *": 1,
+		"0 2 1,29 2,3 *": 1, "0 2 1,31 1,12 *": 1, "0 2 28-31 3,6,9,12 *": 1, "0 2,14 1,2 * *": 2,
+
+		// Months without a day.
+		"0 2 * */3 *": 1, "0 2 ? JAN,JUL *": 1, "0 2 1-31 6 *": 1, "0 2 * */3 1-5": 1,
 	} {
 		if got := account.RotationCronWarnings(schedule); len(got) != want {
 			t.Errorf("%q: %q, want %d", schedule, got, want)
