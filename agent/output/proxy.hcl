@@ -8,9 +8,10 @@ path "oracle-financials/token/gl-prod" {
 path "oracle-financials/creds/gl-prod" {
   capabilities = ["read"]
 
-  # This path also returns a client secret, which the proxy does not need. To withhold it, remove the # from the next two lines.
-  # required_parameters = ["watch"]
-  # allowed_parameters  = { "watch" = ["true"], "*" = [] }
+  # A read with watch=true returns a password, but never a client secret, which the proxy does not need.
+  # Vault applies these two lines to the whole token, so give an application that reads this path a token of its own.
+  required_parameters = ["watch"]
+  allowed_parameters  = { "watch" = ["true"], "*" = [] }
 }
 
 path "oracle-financials/connector/gl-prod" {

@@ -7,6 +7,10 @@ path "oracle-financials/status/gl-prod" {
 
 path "oracle-financials/creds/gl-prod" {
   capabilities = ["read"]
+
+  # A read with watch=true returns a password, but never a client secret, which the job does not need.
+  required_parameters = ["watch"]
+  allowed_parameters  = { "watch" = ["true"] }
 }
 
 path "oracle-financials/rotate/gl-prod" {

@@ -59,12 +59,11 @@ func TestClientSecretOnMakeDev(t *testing.T) {
 	term.enter(block{text: "vault read oracle-financials/token/gl-prod; oracle-financials-agent check ap-prod"})
 }
 
-// With the lines in the comment of its Vault policy, a proxy works with a password and with a client secret, but cannot read that secret.
-func TestProxyPolicyCanWithholdClientSecret(t *testing.T) {
+// With its shipped Vault policy, a proxy works with a password and with a client secret. Neither it nor the job for copies can read that secret.
+func TestShippedPoliciesWithholdClientSecret(t *testing.T) {
 	t.Parallel()
 	r := newReader(t, vaultdev.StartDev)
 	r.setUp()
-	r.run(installer, `sed -E 's/# ([a-z]+_parameters)/\1/' deploy/policies/proxy.hcl | vault policy write oracle-financials-proxy -`)
 	callThroughProxy := section(t, r.steps("docs/proxy.md"), "Start it")
 	r.wantIn(r.follow(callThroughProxy), `"items"`)
 
@@ -83,9 +82,11 @@ func TestProxyPolicyCanWithholdClientSecret(t *testing.T) {
 	r.wantIn(r.follow(callThroughProxy), `"items"`)
 
 	r.wantIn(r.as("application").Read("creds/gl-prod").Text("client_secret"), r.password)
-	for _, watch := range [][]string{nil, {"true"}, {"false"}, {"true", "false"}} {
-		if got := r.as("proxy").ReadWith("creds/gl-prod", map[string][]string{"watch": watch}); got.Data["client_secret"] != nil {
-			t.Errorf("with watch=%v, the proxy's token reads the client secret", watch)
+	for _, role := range []string{"proxy", "copies"} {
+		for _, watch := range [][]string{nil, {""}, {"true"}, {"false"}, {"true", "false"}, {"true", "true"}} {
+			if got := r.as(role).ReadWith("creds/gl-prod", map[string][]string{"watch": watch}); got.Data["client_secret"] != nil {
+				t.Errorf("with watch=%v, the token of %s reads the client secret", watch, role)
+			}
 		}
 	}
 }
