@@ -16,6 +16,7 @@ type Config struct {
 	Listen        string     `yaml:"listen"`
 	ExternalURL   string     `yaml:"external_url"`    // optional public URL of the status page, for links in notifications
 	WebConfigFile string     `yaml:"web_config_file"` // optional TLS and password settings, as for Prometheus exporters
+	PublicPage    bool       `yaml:"public_page"`     // serve the status page and the report to everybody, without a login
 	StateDir      string     `yaml:"state_dir"`       // optional folder for the record of sent notifications
 	LogLevel      string     `yaml:"log_level"`       // one of LogLevels
 	LogFormat     string     `yaml:"log_format"`      // one of LogFormats

@@ -3,6 +3,7 @@ package config
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -10,7 +11,10 @@ const variablePrefix = "ORACLE_FINANCIALS_AGENT_"
 
 // OverridableKeys returns the top-level keys that environment variables and flags can set.
 func OverridableKeys() []string {
-	return []string{"mounts", "interval", "listen", "external_url", "web_config_file", "state_dir", "log_level", "log_format", "heartbeat_url_file"}
+	return []string{
+		"mounts", "interval", "listen", "external_url", "web_config_file", "public_page", "state_dir", "log_level", "log_format",
+		"heartbeat_url_file",
+	}
 }
 
 // EnvVarName returns the name of the environment variable for one of OverridableKeys.
@@ -66,6 +70,12 @@ func (c *Config) setKeyFromText(key, text string) string {
 			return err.Error()
 		}
 		c.Interval = interval
+	case key == "public_page":
+		public, err := strconv.ParseBool(text)
+		if err != nil {
+			return "must be true or false"
+		}
+		c.PublicPage = public
 	default:
 		*textFields[key] = text
 	}

@@ -64,6 +64,7 @@ func TestInvalidFlagIsRejected(t *testing.T) {
 		"no value":                       {"log_level", " ", "--flag: log_level: has no value: set one, or remove the setting"},
 		"no mount":                       {"mounts", "", "--flag: mounts: has no value: set one, or remove the setting"},
 		"no unit":                        {"interval", "90", "--flag: interval: is a number without a unit: write 60s for sixty seconds, or 24h for a day"},
+		"neither true nor false":         {"public_page", "no", "--flag: public_page: must be true or false"},
 		"no number":                      {"interval", "soon", "--flag: interval: must be a number with a unit, ms, s, m or h: write 60s, or 24h for a day"},
 	} {
 		_, err := config.Load("", noEnvironment, config.Flag{Name: "--flag", Key: row.key, Value: row.text})

@@ -166,7 +166,7 @@ func TestFileOverridesEnvironmentOverridesDefaults(t *testing.T) {
 	t.Parallel()
 	variables := map[string]string{
 		"MOUNTS": " a/ , team/b", "INTERVAL": "5m", "LISTEN": ":1", "EXTERNAL_URL": "http://a:1/agent/",
-		"WEB_CONFIG_FILE": "/env/web.yaml", "STATE_DIR": "./state",
+		"WEB_CONFIG_FILE": "/env/web.yaml", "PUBLIC_PAGE": "true", "STATE_DIR": "./state",
 		"LOG_LEVEL": "debug", "LOG_FORMAT": "json", "RECEIVERS": "nonsense", "VAULT": "nonsense",
 	}
 
@@ -174,6 +174,7 @@ func TestFileOverridesEnvironmentOverridesDefaults(t *testing.T) {
 	want.Mounts, want.Interval, want.Listen = []string{"a", "team/b"}, 5*time.Minute, ":1"
 	want.ExternalURL = "http://a:1/agent"
 	want.WebConfigFile = "/env/web.yaml"
+	want.PublicPage = true
 	want.StateDir = "./state"
 	want.LogLevel = "debug"
 	want.LogFormat = "json"
@@ -183,7 +184,7 @@ func TestFileOverridesEnvironmentOverridesDefaults(t *testing.T) {
 	}
 
 	file := map[string]string{
-		"mounts": "[c]", "interval": "7s", "listen": ":2", "external_url": "https://c",
+		"mounts": "[c]", "interval": "7s", "listen": ":2", "external_url": "https://c", "public_page": "false",
 		"web_config_file": "/file/web.yaml", "state_dir": "/file", "log_level": "warn", "log_format": "standard", "heartbeat_url_file": "/file/url",
 	}
 	fromFile := config.Config{

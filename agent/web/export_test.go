@@ -1,4 +1,7 @@
 package web
 
-// Slogger is exported for the tests in package web_test.
-var Slogger = slogger
+// These are exported for the tests in package web_test.
+var (
+	Slogger = slogger
+	Guard   = guard
+)

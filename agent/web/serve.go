@@ -13,6 +13,8 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/prometheus/exporter-toolkit/web"
+
+	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
 const (
@@ -57,18 +59,25 @@ func Listen(ctx context.Context, address, webConfigFile string) (net.Listener, e
 	return listener, nil
 }
 
-// Serve serves HTTP until ctx ends, then shuts down gracefully. The optional webConfigFile configures TLS and users.
-func Serve(ctx context.Context, listener net.Listener, webConfigFile string, handler http.Handler, log hclog.Logger) error {
+// Serve serves the daemon's handler until ctx ends, then shuts down gracefully. The optional webConfigFile configures TLS and users. That
+// file and the current configuration decide which requests reach the handler.
+func Serve(
+	ctx context.Context, listener net.Listener, webConfigFile string, handler http.Handler, current func() config.Config, log hclog.Logger,
+) error {
 	server := &http.Server{
-		Handler:        handler,
+		Handler:        guard(handler, NewUsers(webConfigFile), current),
 		MaxHeaderBytes: maxHeaderSize,
 		ReadTimeout:    readTimeout,
 		WriteTimeout:   writeTimeout,
 	}
+	if webConfigFile != "" {
+		disableBasicAuth(ctx, server) // the toolkit would ask the probes for a login too
+	}
+
 	return serve(ctx, listener, webConfigFile, server, shutdownTimeout, log)
 }
 
-// ServeStreams is like Serve, but does not limit the duration of requests. At shutdown they get 20 seconds to finish. If
+// ServeStreams serves a proxy until ctx ends, and does not limit the duration of requests. At shutdown they get 20 seconds to finish. If
 // ownLogins is true, requests reach the handler with any login or none, and the handler must check the file's Users itself.
 func ServeStreams(
 	ctx context.Context, listener net.Listener, webConfigFile string, handler http.Handler, ownLogins bool, log hclog.Logger,

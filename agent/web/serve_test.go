@@ -26,6 +26,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"golang.org/x/crypto/bcrypt"
 
+	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/web"
 	"vault-plugin-secrets-oracle-financials/test/testenv"
 )
@@ -61,7 +62,7 @@ func serve(ctx context.Context, address, webConfig string, h http.Handler, log h
 	if err != nil {
 		return err
 	}
-	return web.Serve(ctx, listener, webConfig, h, log)
+	return web.Serve(ctx, listener, webConfig, h, config.Defaults, log)
 }
 
 var listening = regexp.MustCompile(`address=(\S+)`)
@@ -188,11 +189,15 @@ func TestWebConfigRequiresTLSAndBasicAuth(t *testing.T) {
 		"a client that does not know the CA": {"https://", "prometheus", "right", x509.NewCertPool(), 0},
 		"the right password again":           {"https://", "prometheus", "right", pool, 200},
 	} {
-		for _, path := range []string{"/metrics", "/api/v1/report", "/-/healthy"} {
+		for _, path := range []string{"/metrics", "/api/v1/report"} {
 			if status, body, _ := get(t, row.pool, row.url+s.address+path, row.user, row.password); status != row.status {
 				t.Errorf("%s, %s: got %d: %s", name, path, status, body)
 			}
 		}
+	}
+
+	if status, body, err := get(t, pool, "https://"+s.address+"/-/healthy", "", ""); status != 200 {
+		t.Errorf("a probe without a login: got %d, %v: %s, want 200", status, err, body)
 	}
 
 	if err := s.stop(); err != nil {

@@ -3,13 +3,15 @@ package web
 import (
 	"context"
 	"crypto/sha256"
+	"maps"
 	"net"
 	"net/http"
-	"os"
+	"slices"
 	"sync"
 
-	"go.yaml.in/yaml/v3"
 	"golang.org/x/crypto/bcrypt"
+
+	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
 // Users checks logins against the users of a web config file. It reads the file for each check, so changes need no restart.
@@ -24,30 +26,45 @@ func NewUsers(file string) *Users { return &Users{file: file, bcryptSemaphore: m
 
 // Hash returns the bcrypt hash of a user's password. It returns "" if the file has no such user or cannot be read.
 func (u *Users) Hash(name string) string {
-	if u.file == "" {
+	c, err := config.ReadWebConfig(u.file)
+	if err != nil {
 		return ""
 	}
+	return c.Users[name]
+}
 
-	var content struct {
-		Users map[string]string `yaml:"basic_auth_users"`
+// Authenticate reports whether r has a login, and whether the file has users. If it has, a login is the password of one of them, and
+// otherwise a valid client certificate. A file that cannot be read counts as one with users whom no password matches.
+func (u *Users) Authenticate(r *http.Request) (loggedIn, hasUsers bool) {
+	c, err := config.ReadWebConfig(u.file)
+	if err != nil {
+		return false, true
+	}
+	if len(c.Users) == 0 {
+		return c.RestrictsCertificates() && r.TLS != nil && len(r.TLS.VerifiedChains) > 0, false
 	}
 
-	text, err := os.ReadFile(u.file)
-	if err != nil || yaml.Unmarshal(text, &content) != nil {
-		return ""
+	if name, password, sent := r.BasicAuth(); sent {
+		_, loggedIn = u.Verify(r.Context(), name, password)
 	}
-	return content.Users[name]
+	return loggedIn, true
 }
 
 // Verify reports whether the password is the user's, and returns the hash that it matches.
 func (u *Users) Verify(ctx context.Context, name, password string) (hash string, ok bool) {
-	hash = u.Hash(name)
-	if hash == "" {
+	c, err := config.ReadWebConfig(u.file)
+	if err != nil || len(c.Users) == 0 {
 		return "", false
 	}
 
+	// An unknown name costs a comparison too, so that the time of the answer does not reveal which users exist.
+	hash, known := c.Users[name]
+	if !known {
+		hash = slices.Max(slices.Collect(maps.Values(c.Users)))
+	}
+
 	sum := sha256.Sum256([]byte(hash + "\x00" + password))
-	if last, _ := u.verified.Load(name); last == sum {
+	if last, _ := u.verified.Load(name); known && last == sum {
 		return hash, true
 	}
 
@@ -58,7 +75,9 @@ func (u *Users) Verify(ctx context.Context, name, password string) (hash string,
 		return "", false
 	}
 
-	if last, _ := u.verified.Load(name); last != sum && bcrypt.CompareHashAndPassword([]byte(hash), []byte(password)) != nil {
+	last, _ := u.verified.Load(name)
+	matches := last == sum || bcrypt.CompareHashAndPassword([]byte(hash), []byte(password)) == nil
+	if !known || !matches {
 		return "", false
 	}
 

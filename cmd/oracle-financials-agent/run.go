@@ -37,7 +37,9 @@ keeps running, shows the last known state, and reports the mount as down. If hea
 set, it calls that URL once a minute for as long as it is able to report a problem.
 
 Its HTTP server has the status page at /, Prometheus metrics at /metrics, all data as JSON at
-/api/v1/report, and the probes /-/healthy and /-/ready.
+/api/v1/report, and the probes /-/healthy and /-/ready. The page, the report and the reload need a
+login from --web-config-file, or a connection to localhost. If that file has users, only the probes
+work without a login.
 
 SIGHUP or a POST to /-/reload reloads the configuration. If the new configuration is invalid, the
 agent keeps the old one. SIGTERM and SIGINT stop the agent. Under systemd it reports when it is
@@ -54,6 +56,7 @@ ready, reloading and stopping, and it notifies the watchdog while its main loop 
 	flags.String("external-url", "", "public `URL` of the HTTP server, for links in notifications")
 	flags.String("interval", "", "`DURATION` between two sweeps, such as 10s or 5m (default 30s)")
 	flags.String("web-config-file", "", "`FILE` with the TLS settings and users of the HTTP server, in the format of Prometheus exporters")
+	flags.Bool("public-page", false, "serve the status page and the report without a login, for an ingress that has its own")
 	flags.String("state-dir", "", "`DIRECTORY` in which the agent records sent notifications")
 	return cmd
 }
@@ -105,7 +108,7 @@ func (s *settings) run(ctx context.Context) error {
 			return err
 		}
 		parts = append(parts, func(ctx context.Context) error {
-			return web.Serve(ctx, listener, loaded.WebConfigFile, handler, log)
+			return web.Serve(ctx, listener, loaded.WebConfigFile, handler, daemon.Config, log)
 		})
 	}
 	proxies, err := openProxies(ctx, loaded.Proxies, vault, registry, log)

@@ -52,6 +52,7 @@ func configFlags() map[string]string {
 		"listen":          "listen",
 		"external-url":    "external_url",
 		"interval":        "interval",
+		"public-page":     "public_page",
 		"state-dir":       "state_dir",
 		"web-config-file": "web_config_file",
 	}

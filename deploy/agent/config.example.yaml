@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=config.schema.json
 #
 # Configuration of oracle-financials-agent, with all its keys. Every key is optional. If the file omits one of the top-level
-# keys mounts, interval, listen, external_url, web_config_file, state_dir, heartbeat_url_file, log_level and log_format, the
-# agent reads it from an environment variable: ORACLE_FINANCIALS_AGENT_ and the key in capitals. Mounts are separated by commas
-# there. Flags override both.
+# keys mounts, interval, listen, external_url, web_config_file, public_page, state_dir, heartbeat_url_file, log_level and
+# log_format, the agent reads it from an environment variable: ORACLE_FINANCIALS_AGENT_ and the key in capitals. Mounts are
+# separated by commas there. Flags override both.
 #
 #   oracle-financials-agent validate --config agent.yaml    lists all errors in the file
 #
@@ -77,9 +77,12 @@ listen: 127.0.0.1:9720
 # The public URL of the listen address, for links in notifications. Without it, notifications have no links.
 external_url: https://agent.example.com
 
-# A Prometheus web configuration file that sets up TLS and basic auth for the listen address. Without it, everyone who can connect to
-# the address has access.
+# A Prometheus web configuration file that sets up TLS and basic auth for the listen address. Without a login, other machines get
+# only the metrics and the probes.
 web_config_file: /etc/oracle-financials-agent/web.yaml
+
+# Serve the status page and the report, which name Oracle users, without a login. Set it only behind an ingress that has its own login.
+public_page: false
 
 # The folder in which the agent records sent notifications. It must be persistent, and only the agent may write to it.
 # Receivers require it.

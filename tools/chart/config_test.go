@@ -15,7 +15,8 @@ import (
 
 // contractKeys are the documented top-level keys of the agent's configuration. Receivers have their own keys.
 var contractKeys = []string{
-	"heartbeat_url_file", "interval", "listen", "log_format", "log_level", "mounts", "receivers", "state_dir", "vault", "web_config_file",
+	"external_url", "heartbeat_url_file", "interval", "listen", "log_format", "log_level", "mounts", "public_page", "receivers", "state_dir",
+	"vault", "web_config_file",
 }
 
 // agentConfig returns the agent's configuration as the chart renders it.
@@ -101,6 +102,20 @@ func TestEveryPathOfTheConfigurationIsMounted(t *testing.T) {
 					t.Errorf("%s: %s: nothing is mounted for %s", file, name, path)
 				}
 			}
+		}
+	}
+}
+
+func TestNotesWarnOfLinksThatCannotOpen(t *testing.T) {
+	const link = "config: {external_url: 'https://agent.example.com'"
+	for with, want := range map[string]bool{
+		"":                                   false,
+		link + "}":                           true,
+		link + ", public_page: true}":        false,
+		link + "}\nweb: {configSecret: web}": false,
+	} {
+		if got := strings.Contains(rendered(t, with)["NOTES.txt"], "config.public_page"); got != want {
+			t.Errorf("with %q, the notes name public_page: %t, want %t", with, got, want)
 		}
 	}
 }

@@ -192,7 +192,7 @@ func TestProbesAskForHealthAndReadiness(t *testing.T) {
 
 	tcp := deployment(t, "web: {probe: TCP, configSecret: x}").Spec.Template.Spec.Containers[0]
 	if tcp.LivenessProbe.TCPSocket == nil || tcp.ReadinessProbe.TCPSocket == nil {
-		t.Error("with probe TCP the probes still ask by HTTP, which has no password")
+		t.Error("with probe TCP the probes still ask by HTTP, which sends no client certificate")
 	}
 }
 

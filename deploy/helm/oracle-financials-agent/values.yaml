@@ -34,8 +34,11 @@ config:
   mounts:
     - oracle-financials
   interval: 30s
-  # The public URL of the status page, for links in notifications.
+  # The public URL of the status page, for links in notifications. They open only with a login from web.configSecret, or with public_page.
   # external_url: https://oracle-financials.example.com
+  # Serve the status page and the report, which name Oracle users, without a login. Set it only behind an ingress that has its own login,
+  # and let networkPolicy keep other pods out.
+  # public_page: true
   log_level: info
   log_format: json
   # Receivers of notifications (see docs/receivers.md). Put their secrets into credentialsSecret. If networkPolicy is enabled, allow
@@ -64,15 +67,16 @@ vaultCA:
 # for heartbeat_url_file.
 credentialsSecret: ""
 
-# TLS and basic auth for the agent's HTTP server.
+# TLS and logins for the agent's HTTP server. Without a login, the cluster gets only the metrics and the probes, and the status page opens
+# through kubectl port-forward.
 web:
   # The name of an existing Secret to mount at /etc/oracle-financials-agent/web/. Its key web-config.yaml must be a Prometheus web
   # configuration file. That file can refer to the other keys, such as a certificate, as files in this directory.
   configSecret: ""
   # The scheme that the probes and the ServiceMonitor use. Set it to HTTPS if web-config.yaml has a tls_server_config.
   scheme: HTTP
-  # The type of the liveness and readiness probes. Set it to TCP if web-config.yaml requires a password or a client certificate,
-  # because the probes send neither. A TCP probe checks only that the port accepts connections.
+  # The type of the liveness and readiness probes. Set it to TCP if web-config.yaml requires a client certificate, because the
+  # probes send none. They need no password. A TCP probe checks only that the port accepts connections.
   probe: HTTP
 
 # The Deployment that serves metrics and the status page, sends notifications, and starts due work every config.interval. It always has

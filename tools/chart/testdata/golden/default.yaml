@@ -20,6 +20,7 @@ The agent monitors oracle-financials in https://vault.vault.svc:8200.
    kubectl --namespace monitoring port-forward service/fusion-oracle-financials-agent 9720
    curl http://127.0.0.1:9720/metrics
 
+   While that port is forwarded, the status page is at http://127.0.0.1:9720/.
    If it does not become ready, its log shows what to do: kubectl --namespace monitoring logs deployment/fusion-oracle-financials-agent
 
 No alerts are installed. With the Prometheus operator, set prometheusRule.enabled and serviceMonitor.enabled.

@@ -10,6 +10,7 @@ The agent monitors oracle-financials, team-b/oracle-financials in https://vault.
    kubectl --namespace monitoring port-forward service/credentials 9720
    curl https://127.0.0.1:9720/metrics
 
+   While that port is forwarded, the status page is at https://127.0.0.1:9720/.
    If it does not become ready, its log shows what to do: kubectl --namespace monitoring logs deployment/credentials
 
 A sweep runs at "5 6 * * *" (Etc/UTC). To run one now:
@@ -29,6 +30,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
 data:
   config.yaml: |
+    external_url: https://oracle-financials.example.com
     heartbeat_url_file: /var/run/secrets/oracle-financials-agent/heartbeat-url
     interval: 45s
     listen: :9720
@@ -37,6 +39,7 @@ data:
     mounts:
     - oracle-financials
     - team-b/oracle-financials
+    public_page: true
     receivers:
     - name: admins
       type: slack
@@ -105,7 +108,7 @@ spec:
             cost-centre: "42"
           annotations:
             # The checksum makes the Deployment replace its pod when the configuration changes.
-            checksum/config: eadaa80d5ed42d36bad5e6c2bd4631f977b359416b24eba5da9887c5401c4156
+            checksum/config: 604434fdfa32946fe81f7f687d81ae1ef54a8305e4ce396fa1c878139d7e226b
             example.com/owner: finance
         spec:
           serviceAccountName: credentials-agent
@@ -258,7 +261,7 @@ spec:
         cost-centre: "42"
       annotations:
         # The checksum makes the Deployment replace its pod when the configuration changes.
-        checksum/config: eadaa80d5ed42d36bad5e6c2bd4631f977b359416b24eba5da9887c5401c4156
+        checksum/config: 604434fdfa32946fe81f7f687d81ae1ef54a8305e4ce396fa1c878139d7e226b
         example.com/owner: finance
     spec:
       serviceAccountName: credentials-agent

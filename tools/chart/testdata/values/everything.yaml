@@ -16,6 +16,8 @@ config:
       role: agent
   mounts: [oracle-financials, team-b/oracle-financials]
   interval: 45s
+  external_url: https://oracle-financials.example.com
+  public_page: true
   log_level: debug
   receivers:
     - {name: admins, type: slack, url_file: /var/run/secrets/oracle-financials-agent/slack-url}

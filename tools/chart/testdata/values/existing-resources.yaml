@@ -1,4 +1,4 @@
-# An existing service account and volume claim. The port requires a password.
+# An existing service account and volume claim. The port requires a client certificate.
 config:
   vault:
     auth:
