@@ -3,13 +3,10 @@ package config
 import (
 	"fmt"
 	"net"
-	"os"
 	"regexp"
 	"runtime"
 	"slices"
 	"strings"
-
-	"go.yaml.in/yaml/v3"
 )
 
 // ProxyClientAuthMode selects how a proxy authenticates its clients.
@@ -17,7 +14,8 @@ type ProxyClientAuthMode string
 
 // The values of ProxyClientAuthMode.
 const (
-	LoginNone      ProxyClientAuthMode = ""          // clients need no login
+	LoginDefault   ProxyClientAuthMode = ""          // clients on other machines need a login of the web config file
+	LoginNone      ProxyClientAuthMode = "none"      // clients need no login, unless the web config file requires one
 	LoginConnector ProxyClientAuthMode = "connector" // clients send the user name and password from the engine's path connector/NAME
 )
 
@@ -40,31 +38,41 @@ const maxInFlight = 256
 
 var publicURL = regexp.MustCompile(`^https?://([A-Za-z0-9._-]+|\[[0-9A-Fa-f:.]+\])(:[0-9]{1,5})?/?$`)
 
-// Warning returns a warning if other machines can use the proxy without a login or without TLS. Otherwise it returns "".
-func (p Proxy) Warning() string {
+// isLocal reports whether only this machine can connect to the proxy. It resolves no name, so that validate gives the same answer on
+// every machine.
+func (p Proxy) isLocal() bool {
 	host, _, _ := net.SplitHostPort(p.Listen)
-	if isSocket(p.Listen) || strings.EqualFold(host, "localhost") || net.ParseIP(host).IsLoopback() {
+	return isSocket(p.Listen) || strings.EqualFold(host, "localhost") || net.ParseIP(host).IsLoopback()
+}
+
+// Warning returns a warning if other machines can use the proxy without TLS. Otherwise it returns "".
+func (p Proxy) Warning() string {
+	web, _ := ReadWebConfig(p.WebConfigFile) // an invalid file is reported when the proxy starts to listen
+	if p.isLocal() || web.TLS != nil || strings.HasPrefix(p.PublicURL, "https:") {
 		return ""
 	}
+	return fmt.Sprintf("the proxy of %s listens on %s without TLS, so logins and data cross the network unencrypted: "+
+		"add a certificate with web_config_file", p.Integration, p.Listen)
+}
 
-	var web struct {
-		Users map[string]string `yaml:"basic_auth_users"`
-		TLS   *struct {
-			ClientAuth string `yaml:"client_auth_type"`
-		} `yaml:"tls_server_config"`
-	}
-	if text, err := os.ReadFile(p.WebConfigFile); err == nil {
-		_ = yaml.Unmarshal(text, &web) // an invalid file is reported when the proxy starts to listen
+// ValidateLogin returns an error if other machines could use the proxy without a login, and nobody has chosen that. Unlike ValidateValues,
+// it reads the web config file.
+func (p Proxy) ValidateLogin() error { return invalid(p.loginFaults("")...) }
+
+func (p Proxy) loginFaults(section string) []Fault {
+	if p.isLocal() || p.Login != LoginDefault {
+		return nil
 	}
 
-	listens := fmt.Sprintf("the proxy of %s listens on %s", p.Integration, p.Listen)
-	switch {
-	case p.Login == LoginNone && len(web.Users) == 0 && (web.TLS == nil || web.TLS.ClientAuth != "RequireAndVerifyClientCert"):
-		return listens + " without a login, so everyone who can reach it acts as the integration user: set login to connector"
-	case web.TLS == nil && !strings.HasPrefix(p.PublicURL, "https:"):
-		return listens + " without TLS, so logins and data cross the network unencrypted: add a certificate with web_config_file"
+	// A file that cannot be read has its own error.
+	if web, err := ReadWebConfig(p.WebConfigFile); err != nil || web.requiresLogin() {
+		return nil
 	}
-	return ""
+	return []Fault{{
+		Key: join(section, "login"),
+		Text: "is missing, so every machine that reaches the proxy of " + p.Integration + " would act as its user: set login to connector, " +
+			"give web_config_file users or RequireAndVerifyClientCert with a client_ca_file, or set login to none to admit everybody",
+	}}
 }
 
 func (p *Proxy) setDefaults() { p.Listen = DefaultProxyListen }
@@ -103,8 +111,8 @@ func (p Proxy) faults(section string) []Fault {
 		})
 	}
 
-	if logins := []ProxyClientAuthMode{LoginConnector}; p.Login != LoginNone && !slices.Contains(logins, p.Login) {
-		faults = append(faults, Fault{Key: join(section, "login"), Text: mustBeOneOfText(p.Login, logins) + ", or omitted to require no login"})
+	if logins := []ProxyClientAuthMode{LoginConnector, LoginNone}; p.Login != LoginDefault && !slices.Contains(logins, p.Login) {
+		faults = append(faults, Fault{Key: join(section, "login"), Text: mustBeOneOfText(p.Login, logins)})
 	}
 	if p.PublicURL != "" && !publicURL.MatchString(p.PublicURL) {
 		faults = append(faults, Fault{Key: join(section, "public_url"), Text: "must be scheme, host and optional port, such as https://fusion.example.com"})

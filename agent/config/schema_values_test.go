@@ -37,6 +37,8 @@ func TestSchemaAndLoaderAgreeOnValues(t *testing.T) {
 		{"state_dir: %q", []string{"/", "/a b/ü", "./x", "../x", "/%n"}, []string{"", "x", "~/x", ".x", "..", "/a\nb", "/\x00", "/\x7f", "file:///x"}},
 		{"mounts: [%q]", []string{"a", "/a/", "a/b.c_d~e@f:g=h+i-j", "1"}, []string{"", "/", "a//b", "a b", "ä", "a,b", "a?b", "a%b"}},
 		{"log_level: %s", []string{"trace", "debug", "info", "warn", "error", "'info'", "INFO", "Warn"}, []string{"off", "warning", "1", "true"}},
+		{"public_page: %s", []string{"true", "false", "True"}, []string{"yes", "1", "'true'"}},
+		{"proxies: [{name: a, login: %s}]", []string{"connector", "none", "None"}, []string{"no", "false", "null", "''"}},
 		{"log_format: %s", []string{"standard", "json", "JSON"}, []string{"text"}},
 		{
 			"vault: {address: %q}",

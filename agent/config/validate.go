@@ -32,6 +32,13 @@ func (c Config) ValidateValuesAndFiles() error {
 		}
 	}
 
+	for i, proxy := range c.Proxies {
+		for _, fault := range proxy.loginFaults(fmt.Sprintf("proxies[%d]", i)) {
+			fault.Place = c.keyLocations.place(fault.Key)
+			ofFiles = append(ofFiles, fault)
+		}
+	}
+
 	// Do not report an invalid path as a missing file too.
 	return invalid(append(faults, withoutSameKeyFaults(ofFiles, faults)...)...)
 }

@@ -38,6 +38,8 @@ const (
 var (
 	errWrongLogin = &statusError{http.StatusForbidden, Denied, "it tests a login that is not valid for the proxy, " +
 		"and the proxy cannot test other users' passwords: send such tests to Oracle directly"}
+	errNoWebLogin = &statusError{http.StatusUnauthorized, Denied, "it requires a login, but its web config file has lost its users " +
+		"or its demand for client certificates: restore them, or restart the proxy with --login"}
 	errPasswordInURL = invalid(http.StatusBadRequest, "its address contains the proxy's password: send that only as the login")
 )
 

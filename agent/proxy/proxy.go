@@ -5,8 +5,6 @@ import (
 	"context"
 	"net/http"
 	"net/http/httputil"
-	"net/netip"
-	"net/url"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -27,7 +25,10 @@ type Options struct {
 	Transport *http.Transport
 	// RestrictHostHeader rejects requests whose Host header does not name this machine. Set it for a loopback proxy that requires no login.
 	RestrictHostHeader bool
-	Log                hclog.Logger
+	// RequireWebLogin rejects requests without a login of the web config file. That file can lose its last user while the proxy runs, and
+	// the server then lets everybody pass.
+	RequireWebLogin bool
+	Log             hclog.Logger
 	// OnResult, if not nil, is called once for each request.
 	OnResult func(Result)
 }
@@ -69,9 +70,9 @@ func New(o Options) (*Proxy, error) {
 	p := &Proxy{options: o, log: o.Log.With("integration", o.Config.Integration)}
 	p.queue = newQueue(p.log)
 	p.reverse = newReverseProxy(p.log)
+	p.users = web.NewUsers(o.Config.WebConfigFile)
 	if o.Config.Login == config.LoginConnector {
 		p.loginCache = &connectorLoginCache{vault: o.Vault, vaultPath: path("connector")}
-		p.users = web.NewUsers(o.Config.WebConfigFile)
 	}
 
 	var err error
@@ -124,6 +125,11 @@ func (x *exchange) admitAndHandle(ctx context.Context, w http.ResponseWriter) (e
 	if err := x.checkSafeToForward(); err != nil {
 		return err
 	}
+	if x.proxy.options.RequireWebLogin {
+		if loggedIn, _ := x.proxy.users.Authenticate(x.request); !loggedIn {
+			return errNoWebLogin
+		}
+	}
 
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
@@ -169,23 +175,12 @@ func (x *exchange) checkSafeToForward() error {
 		return invalid(http.StatusMethodNotAllowed, "a server may return the credential in its response to TRACE: use another method")
 	case new(http.CrossOriginProtection).Check(&unsafe) != nil:
 		return invalid(http.StatusForbidden, "it comes from a web page of another site: use an application instead of a browser")
-	case x.proxy.options.RestrictHostHeader && !x.proxy.isOwnHost(r.Host):
+	case x.proxy.options.RestrictHostHeader && r.Host != "" && !web.IsOwnHost(r.Host, x.proxy.options.Config.PublicURL):
 		return invalid(http.StatusForbidden,
 			"the host name %q is not allowed: use localhost, or start the proxy with --public-url or --login connector", r.Host)
 	}
 
 	return x.rejectWebLoginRequest()
-}
-
-// isOwnHost reports whether host is an IP address, localhost or the host of PublicURL. Rejecting other names prevents DNS rebinding,
-// in which a web page points its own domain at this machine to read the responses.
-func (p *Proxy) isOwnHost(host string) bool {
-	name := (&url.URL{Host: host}).Hostname()
-	if _, err := netip.ParseAddr(name); err == nil || name == "" || strings.EqualFold(name, "localhost") {
-		return true
-	}
-	public, err := url.Parse(p.options.Config.PublicURL)
-	return err == nil && strings.EqualFold(name, public.Hostname())
 }
 
 func (p *Proxy) count(result Result) {

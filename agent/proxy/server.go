@@ -24,6 +24,10 @@ type Server struct {
 
 // Open listens on the proxy's address and reads the files that its configuration names. It does not read Vault yet.
 func Open(ctx context.Context, c config.Proxy, vault client.Vault, log hclog.Logger, count func(Result)) (*Server, error) {
+	if err := c.ValidateLogin(); err != nil {
+		return nil, err
+	}
+
 	roots, err := readRoots(c.ServerCACert)
 	if err != nil {
 		return nil, err
@@ -34,9 +38,8 @@ func Open(ctx context.Context, c config.Proxy, vault client.Vault, log hclog.Log
 		return nil, err
 	}
 
-	tcp, isTCP := s.listener.Addr().(*net.TCPAddr)
-	local := isTCP && tcp.IP.IsLoopback() && c.Login == config.LoginNone && c.WebConfigFile == ""
-	if s.Proxy, err = New(Options{Config: c, Vault: vault, Transport: NewTransport(roots), RestrictHostHeader: local, Log: log, OnResult: count}); err != nil {
+	options := Options{Config: c, Vault: vault, Transport: NewTransport(roots), Log: log, OnResult: count}
+	if s.Proxy, err = New(options.withChecksFor(s.listener.Addr())); err != nil {
 		s.Close()
 		return nil, err
 	}
@@ -45,6 +48,15 @@ func Open(ctx context.Context, c config.Proxy, vault client.Vault, log hclog.Log
 		log.Warn(warning)
 	}
 	return s, nil
+}
+
+// withChecksFor returns o with the checks of requests that a proxy needs on the address.
+func (o Options) withChecksFor(address net.Addr) Options {
+	if tcp, ok := address.(*net.TCPAddr); ok {
+		o.RestrictHostHeader = tcp.IP.IsLoopback() && o.Config.Login != config.LoginConnector && o.Config.WebConfigFile == ""
+		o.RequireWebLogin = !tcp.IP.IsLoopback() && o.Config.Login == config.LoginDefault
+	}
+	return o
 }
 
 // Close closes the listener of a server that is not running.

@@ -3,6 +3,7 @@ package proxy_test
 import (
 	"fmt"
 	"net"
+	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
@@ -30,7 +31,7 @@ func writeUser(t *testing.T, file, password, more string) {
 
 func TestUsersOfTheWebConfigFile(t *testing.T) {
 	t.Parallel()
-	for login, forConnector := range map[config.ProxyClientAuthMode]int{config.LoginNone: 401, config.LoginConnector: 200} {
+	for login, forConnector := range map[config.ProxyClientAuthMode]int{config.LoginDefault: 401, config.LoginNone: 401, config.LoginConnector: 200} {
 		f := &fixture{reads: map[string]int{}, settings: settings{connector: "For-the-proxy"}}
 		pod := httptest.NewTLSServer(f)
 		t.Cleanup(pod.Close)
@@ -74,6 +75,46 @@ func TestUsersOfTheWebConfigFile(t *testing.T) {
 		}
 		want(200, basic("API_GL", f.connector))
 		want(429, basic("API_GL", f.connector))
+	}
+}
+
+func TestProxyForOtherMachinesClosesWithItsLastUser(t *testing.T) {
+	t.Parallel()
+	for login, withoutUsers := range map[config.ProxyClientAuthMode]int{config.LoginDefault: 401, config.LoginNone: 200} {
+		f := &fixture{reads: map[string]int{}}
+		pod := httptest.NewTLSServer(f)
+		t.Cleanup(pod.Close)
+		f.server = pod.URL
+		file := filepath.Join(t.TempDir(), "web.yaml")
+		writeUser(t, file, "first", "")
+		c := config.Proxy{Integration: "gl", Mount: "m", Login: login, WebConfigFile: file}
+		transport := proxy.NewTransport(pod.Client().Transport.(*http.Transport).TLSClientConfig.RootCAs)
+		t.Cleanup(transport.CloseIdleConnections)
+		options := proxy.Options{Config: c, Vault: f, Transport: transport, Log: hclog.NewNullLogger()}
+		p, err := proxy.New(proxy.WithChecksFor(options, &net.TCPAddr{IP: net.IPv6unspecified}))
+		if err != nil {
+			t.Fatal(err)
+		}
+		server := httptest.NewServer(p)
+		t.Cleanup(server.Close)
+		status := func() int {
+			conn, err := net.Dial("tcp", server.Listener.Addr().String())
+			if err != nil {
+				t.Fatal(err)
+			}
+			return exchange(conn, get(rest, basic("extra", "first"))).Status
+		}
+
+		if got := status(); got != 200 {
+			t.Errorf("login %q: a user got %d, want 200", login, got)
+		}
+
+		if err := os.WriteFile(file, []byte("basic_auth_users: {}"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if got := status(); got != withoutUsers {
+			t.Errorf("login %q: the removed user got %d, want %d", login, got, withoutUsers)
+		}
 	}
 }
 

@@ -31,7 +31,9 @@ password thus keeps working if Oracle ends password logins. You change only its 
 
 Everyone who can connect to the proxy acts as the integration user, so by default the proxy listens
 on this machine only. With --login connector, clients must send the user name and password that
-connector/NAME shows in Vault. --web-config-file adds TLS and separate users.
+connector/NAME shows in Vault. --web-config-file adds TLS, separate users and client certificates.
+On an address for other machines, the proxy starts only with one of these logins, or with
+--login none.
 
 If the configuration file has an entry for this integration under proxies, the proxy uses its
 settings. Flags override them.`,
@@ -53,7 +55,7 @@ settings. Flags override them.`,
 
 	flags := cmd.Flags()
 	flags.StringVar(&p.Listen, "listen", config.DefaultProxyListen, "`ADDRESS` to listen on, or unix:/path of a socket")
-	flags.StringVar((*string)(&p.Login), "login", "", "`LOGIN` that clients must send; the only value is connector (default: no login)")
+	flags.StringVar((*string)(&p.Login), "login", "", "`LOGIN` that clients must send: connector, or none to admit other machines without one")
 	flags.StringVar(&p.ServerCACert, "server-ca-cert", "", "`FILE` with additional CA certificates for the Oracle server, as PEM")
 	flags.StringVar(&p.WebConfigFile, "web-config-file", "", "`FILE` with the TLS settings and users of the proxy, in the format of Prometheus exporters")
 	flags.StringVar(&p.PublicURL, "public-url", "", "`URL` of the proxy in links, if a load balancer is in front of it")

@@ -179,7 +179,8 @@ proxies:
     mount: oracle-financials
     # host:port, or unix: with the path of a socket.
     listen: 127.0.0.1:9721
-    # connector: clients must send the user name and password that connector/gl-prod shows in Vault. Default: no login.
+    # connector: clients must send the user name and password that connector/gl-prod shows in Vault. none: other machines need no login.
+    # Without this key, a proxy for other machines needs users or client certificates in web_config_file.
     login: connector
     # A Prometheus web configuration file that sets up TLS and basic auth for the proxy.
     web_config_file: /etc/oracle-financials-agent/proxy-web.yaml
