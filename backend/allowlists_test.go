@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/input"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
@@ -83,7 +84,10 @@ func TestErrorOffersTheWholeList(t *testing.T) {
 		s.Patch(s.path, map[string]any{"allowed_integrations": "gl"})
 		fields := mounttest.Merge(s.userFields("REPORTS"), s.assign)
 
-		runOffered(s.Mount, s.RefusedAs(usererror.NotPermitted, logical.UpdateOperation, "integrations/bi", fields))
+		text := s.RefusedAs(usererror.NotPermitted, logical.UpdateOperation, "integrations/bi", fields)
+		pasted := mounttest.CommandsIn(text)[0]
+		s.RefusedAs(usererror.Invalid, pasted.Operation, pasted.Path, pasted.Fields, "allowed_usernames")
+		runOffered(s.Mount, strings.Replace(text, input.Placeholder, "REPORTS", 1))
 
 		s.Put("integrations/bi", fields)
 		wantSeverity(s.Mount, "gl", "ok")
@@ -133,13 +137,14 @@ func TestErrorOffersNoCommandThatVaultWouldMisread(t *testing.T) {
 	t.Parallel()
 	forEachService(t, func(t *testing.T, s service) {
 		for _, username := range []string{"@FILE", "X,Y", "*", "A`B"} {
-			fields := s.Fields(s.assign, map[string]any{"username": username})
+			s.Put("integrations/odd", s.Fields(map[string]any{"username": username, "verify_connection": false}))
 
-			text := s.RefusedAs(usererror.NotPermitted, logical.UpdateOperation, "integrations/odd", fields)
+			text := s.RefusedAs(usererror.NotPermitted, logical.PatchOperation, "integrations/odd", s.assign)
 
 			if strings.Contains(text, "`") {
 				t.Errorf("for the user %s, got %q, want no command", username, text)
 			}
+			s.Delete("integrations/odd")
 		}
 	})
 }
@@ -147,7 +152,7 @@ func TestErrorOffersNoCommandThatVaultWouldMisread(t *testing.T) {
 func TestErrorRepeatsNoMisplacedPassword(t *testing.T) {
 	t.Parallel()
 	forEachService(t, func(t *testing.T, s service) {
-		for username, password := range map[string]string{"Summer-2027": "REPORTS", "summer2027": "REPORTS", "SUMMER27": "SUMMER27"} {
+		for username, password := range map[string]string{"SUMMER-2026!": "REPORTS", "Correct-Horse-Staple": "REPORTS", "SUMMER27": "SUMMER27"} {
 			fields := s.Fields(s.assign, map[string]any{"username": username, "password": password})
 
 			text := s.RefusedAs(usererror.NotPermitted, logical.UpdateOperation, "integrations/bi", fields, "API_*")

@@ -52,13 +52,13 @@ func (p plannedWrite) withClientSecretRevision() store.IntegrationEntry {
 }
 
 // clientSecretError returns the error for a client secret that the domain or the pod has refused, or whose domain gave no answer.
-// It does not repeat a client ID or a scope that the domain has not accepted, because either may be a misplaced secret.
+// It does not repeat a new client ID, or a scope that the domain has not accepted, because either may be a misplaced secret.
 func (p plannedWrite) clientSecretError(verified tokenVerification) error {
 	f := verified.findings
 	if verified.failedAtDomain {
-		f.Cause.Detail = strings.NewReplacer(p.Entry.Username, "CLIENT_ID", p.Entry.Client.Scope, "SCOPE").Replace(f.Cause.Detail)
+		f.Cause.Detail = strings.ReplaceAll(f.Cause.Detail, p.Entry.Client.Scope, "SCOPE")
 	}
-	answer := account.AnswerText(f.Cause)
+	answer := account.AnswerText(withoutNewUser(f.Cause, p.old, p.Entry.Username))
 
 	switch {
 	case verified.refusal == oracle.ScopeRefused:
@@ -76,9 +76,9 @@ func (p plannedWrite) clientSecretError(verified tokenVerification) error {
 			oracle.Host(p.Entry.Client.DomainURL), answer, wording.DomainAdvice, p.untestedTokenAdvice()))
 	default:
 		return usererror.New(usererror.TokenRefused, "nothing was stored, because the identity domain issued a token, but %s rejected it (%s): "+
-			"create an active Fusion user whose name is the client ID, %s. If it exists and the scope is this pod's, "+
+			"create an active Fusion user whose name is the client ID. If it exists and the scope is this pod's, "+
 			"Oracle may not allow the client credentials grant here, and only a signer helps",
-			oracle.Host(p.Entry.ServerURL), answer, p.Entry.Username)
+			oracle.Host(p.Entry.ServerURL), answer)
 	}
 }
 

@@ -142,6 +142,7 @@ func (w *Writer) verifyDirectory(
 	if err != nil {
 		return oracle.LookupResult{}, err
 	}
+	look.Answer = withoutNewUser(look.Answer, old, next.UserOrClientID)
 
 	if restores && look.Login == oracle.LoginRefused && directory.Fingerprint != "" {
 		w.noteEarlierPasswordRefused(ctx, next.Account(), directory.Fingerprint)

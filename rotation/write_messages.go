@@ -3,12 +3,14 @@ package rotation
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/input"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
@@ -27,6 +29,22 @@ func withStandbyAccountPrefix(err error) error {
 	marked := *user
 	marked.Text = standbyPrefix + user.Text
 	return &marked
+}
+
+// userInError returns how an error names a user of a write to the entry old. A name that is not stored may be a misplaced password.
+func userInError(old store.Entry, username string) string {
+	if store.HasUser(old, username) {
+		return username
+	}
+	return "the user"
+}
+
+// withoutNewUser returns Oracle's answer with a placeholder wherever it repeats a user name that the entry old does not have.
+func withoutNewUser(answer oracle.Answer, old store.Entry, username string) oracle.Answer {
+	if !store.HasUser(old, username) {
+		answer.Detail = regexp.MustCompile("(?i)"+regexp.QuoteMeta(username)).ReplaceAllLiteralString(answer.Detail, input.Placeholder)
+	}
+	return answer
 }
 
 // denialText explains why a write to the named integration may not log in to an account.
@@ -49,8 +67,10 @@ func (w *Writer) denialText(name string, i account.Integration, d lockout.Decisi
 	return wording.DenialTextFor(owner, d, side)
 }
 
-// loginError returns an error unless Oracle accepted the login. The snapshot is that of the entry to store.
-func loginError(verification account.Verification, s account.Snapshot) error {
+// loginError returns an error unless Oracle accepted the user's login. The snapshot is that of the entry to store.
+func (p plannedWrite) loginError(verification account.Verification, username string, s account.Snapshot) error {
+	verification.Findings.Cause = withoutNewUser(verification.Findings.Cause, p.old, username)
+
 	serverURL := s.Integration.ServerURL
 	f := verification.Findings
 	switch f.Login {

@@ -99,6 +99,8 @@ const sharedTimeAdvice = "The logins of one write share about 40 seconds, so on 
 func (p plannedWrite) tokenError(entry store.IntegrationEntry, verified tokenVerification) error {
 	f := verified.findings
 	refused := verified.refusal != oracle.NotRefused || f.Login == oracle.LoginRefused
+	f.Cause = withoutNewUser(f.Cause, p.old, entry.Username)
+	user := userInError(p.old, entry.Username)
 
 	switch {
 	case entry.Client != nil && (refused || verified.failedAtDomain):
@@ -106,11 +108,11 @@ func (p plannedWrite) tokenError(entry store.IntegrationEntry, verified tokenVer
 	case verified.refusal != oracle.NotRefused:
 		return usererror.New(usererror.TokenDenied, "nothing was stored, because the identity domain issues no token for %s (%s): "+
 			"check that the user is in that domain, active and with the same spelling, and run `vault read MOUNT/signers/%s`",
-			entry.Username, account.AnswerText(f.Cause), entry.Signer)
+			user, account.AnswerText(f.Cause), entry.Signer)
 	case refused:
 		return usererror.New(usererror.TokenRefused, "nothing was stored, because the identity domain issued a token for %s, "+
 			"but %s rejected it (%s): check that the signer %s has the domain and the scope of this pod",
-			entry.Username, oracle.Host(entry.ServerURL), account.AnswerText(f.Cause), entry.Signer)
+			user, oracle.Host(entry.ServerURL), account.AnswerText(f.Cause), entry.Signer)
 	case f.CauseProbe != "" && f.Cause.Outcome == oracle.Timeout && p.plan.loginCount() > 1:
 		return usererror.New(usererror.Unreachable, "nothing was stored, because the user's token could not be tested: %s did not respond "+
 			"in time (%s). %s%s", oracle.Host(entry.ServerURL), account.SurveyFailureText(f), sharedTimeAdvice, p.untestedTokenAdvice())
@@ -135,7 +137,7 @@ func (w *Writer) checkPasswordNotNeeded(p plannedWrite, verified *tokenVerificat
 	return usererror.New(usererror.PasswordNeeded,
 		"nothing was stored, because the password is kept until a token of %s has opened a module: "+
 			"add a signer with `vault patch MOUNT/integrations/%s signer=SIGNER` if there is none, and run `vault write -f MOUNT/check/%[2]s`",
-		p.Entry.Username, p.Name)
+		userInError(p.old, p.Entry.Username), p.Name)
 }
 
 // tokensProven reports whether a token has successfully accessed a module with the settings that are about to be stored.

@@ -232,7 +232,7 @@ func (w *Writer) verifyAccount(
 		return nil, err
 	}
 
-	if err := loginError(verification, w.cache.SnapshotWithoutCheckResults(p.Name, p.Entry)); err != nil {
+	if err := p.loginError(verification, passwords.Username, w.cache.SnapshotWithoutCheckResults(p.Name, p.Entry)); err != nil {
 		if verification.Refused() {
 			err = withSignerHint(err, p.Entry, newPassword)
 		}

@@ -8,6 +8,10 @@ import (
 // MinPassword is the length that Oracle's weakest password policy requires.
 const MinPassword = 8
 
+// Placeholder stands in a message or a suggested command for a value that could be a password sent in the wrong field. No allowlist
+// accepts it.
+const Placeholder = "…"
+
 // ResemblesWeakPassword reports whether text is long enough for a password, and has a digit and a lower-case letter.
 func ResemblesWeakPassword(text string) bool {
 	return len(text) >= MinPassword && strings.ContainsFunc(text, unicode.IsDigit) && strings.ContainsFunc(text, unicode.IsLower)

@@ -32,8 +32,14 @@ func (p Allowlist) apply(usernames, hosts, integrations *[]string) (warnings []s
 		return nil, usererror.BadRequest("allowed_usernames %v", err)
 	}
 	for _, pattern := range *usernames {
-		// A pattern that is already stored may have invisible characters. Otherwise every later write to its entry would fail.
-		if err := input.CheckVisible("allowed_usernames", pattern); err != nil && !slices.Contains(stored, pattern) {
+		// A pattern that is already stored is accepted. Otherwise every later write to its entry would fail.
+		if slices.Contains(stored, pattern) {
+			continue
+		}
+		if strings.Contains(pattern, input.Placeholder) {
+			return nil, usererror.BadRequest("allowed_usernames still has the placeholder %s: put the user's name in its place", input.Placeholder)
+		}
+		if err := input.CheckVisible("allowed_usernames", pattern); err != nil {
 			return nil, err
 		}
 	}

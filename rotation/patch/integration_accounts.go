@@ -173,8 +173,8 @@ func (d *integrationDraft) checkStandby() error {
 	case !validUsername(standby.Username):
 		return errInvalidUsername("standby_username")
 	case account.IDOf(standby.Username, d.Entry.ServerURL) == d.Entry.Account():
-		return usererror.BadRequest("standby_username must differ from username, but both would be %s: "+
-			"each rotation exchanges the two accounts, so omit both user names and their passwords to keep the pair as it is", standby.Username)
+		return usererror.BadRequest("standby_username must differ from username: " +
+			"each rotation exchanges the two accounts, so omit both user names and their passwords to keep the pair as it is")
 	case d.Entry.Directory == "":
 		return usererror.BadRequest("a pair needs a directory that sets the standby's password: send directory too")
 	}

@@ -17,15 +17,12 @@ import (
 // therefore suggest commands that have both the old values and the new one. Only responses to writes contain these commands, because a
 // caller with only read access must not learn the lists.
 
-// redactedPlaceholder replaces, in a suggested command, a value that could be a password sent in the wrong field. It is not a valid host.
-const redactedPlaceholder = "…"
-
 // extendAllowlistAdvice returns the end of an error message: a command that adds the values in lacking to the allowlists of a signer or
 // directory, so that it permits the integration. The result is "" if there are no such values, or if the vault command would misread one.
-func extendAllowlistAdvice(ref Reference, service SignerOrDirectory, lacking account.Allowlists, old, next IntegrationEntry) string {
+func extendAllowlistAdvice(ref Reference, service SignerOrDirectory, lacking account.Allowlists, old IntegrationEntry) string {
 	for i, username := range lacking.Usernames {
-		if mayBePassword(username, old, next) {
-			lacking.Usernames[i] = redactedPlaceholder
+		if !HasUser(old, username) {
+			lacking.Usernames[i] = input.Placeholder
 		} else if !shell.Literal(username) {
 			return ""
 		}
@@ -38,7 +35,7 @@ func extendAllowlistAdvice(ref Reference, service SignerOrDirectory, lacking acc
 	}
 
 	advice := ", as in `" + command + "`"
-	if slices.Contains(lacking.Usernames, redactedPlaceholder) {
+	if slices.Contains(lacking.Usernames, input.Placeholder) {
 		advice += " with the user's name in place of the dots"
 	}
 	if len(lacking.ServerHosts) > 0 {
@@ -47,17 +44,10 @@ func extendAllowlistAdvice(ref Reference, service SignerOrDirectory, lacking acc
 	return advice + "; merge several such commands into one, because each undoes the others"
 }
 
-// mayBePassword reports whether username could be a password that was sent in the wrong field, and so must not be printed. A user name that
-// old already has is not suspected.
-func mayBePassword(username string, old, next IntegrationEntry) bool {
-	hasName := func(login LoginWithFieldNames) bool { return login.Username == username }
-	if slices.ContainsFunc(old.Logins(), hasName) {
-		return false
-	}
-
-	password := next.Logins()[slices.IndexFunc(next.Logins(), hasName)].Password.Reveal()
-	mayBeSwapped := input.ResemblesWeakPassword(username) && !input.ResemblesPassword(password)
-	return username == password || input.ResemblesPassword(username) || mayBeSwapped
+// HasUser reports whether the entry has a user or client of this name. No error repeats any other name, because it may be a password that
+// was sent in the wrong field.
+func HasUser(entry Entry, username string) bool {
+	return slices.ContainsFunc(entry.Logins(), func(login LoginWithFieldNames) bool { return strings.EqualFold(login.Username, username) })
 }
 
 // NewHostNotAllowedError returns the error for a field whose address has a host that is not among the allowed hosts.
@@ -65,7 +55,7 @@ func NewHostNotAllowedError(hosts []string, field, address string) error {
 	host := hostName(address)
 	place := ""
 	if !isHostSafeToPrint(host) {
-		host = redactedPlaceholder
+		host = input.Placeholder
 		place = " with that host in place of the dots"
 	}
 	return usererror.New(usererror.HostNotAllowed, "allowed_hosts does not allow the host of %s: "+

@@ -40,7 +40,7 @@ func CheckIntegration(c *Cache, name string, old, next IntegrationEntry) error {
 			if usererror.Is(err) { // extending an allowlist would not fix this error, so do not advise it
 				return usererror.New(usererror.CodeOf(err), "%s: %v", field, err)
 			}
-			return usererror.New(usererror.NotPermitted, "%s: %v%s", field, err, extendAllowlistAdvice(ref, granter, lacking, old, next))
+			return usererror.New(usererror.NotPermitted, "%s: %v%s", field, err, extendAllowlistAdvice(ref, granter, lacking, old))
 		}
 
 		if err := checkSignerUse(c, name, old, next, login.Username); err != nil {

@@ -46,7 +46,7 @@ func assertSignerRefused(m *mounttest.Mount, places ...string) {
 func clientSecretNeedsSigner(m *mounttest.Mount, p *oraclesim.Pod) {
 	m.T.Helper()
 	m.AddOAuthClient(mounttest.OAuthID, mounttest.OAuthSecret)
-	m.RefusedAs(usererror.TokenRefused, logical.UpdateOperation, "integrations/ap", m.OAuthFields(nil), mounttest.OAuthID)
+	m.RefusedAs(usererror.TokenRefused, logical.UpdateOperation, "integrations/ap", m.OAuthFields(nil), "client ID")
 
 	mounttest.Must(m.T, p.SetSwitches(oraclesim.Switches{}))
 	m.Put("integrations/ap", m.OAuthFields(nil))
