@@ -32,6 +32,7 @@ type Directory struct {
 	OwnUserLookupDirectoryID string
 	Phase                    RotationPhase // the rotation phase of UserOrClientID's password
 	HasUnsettledRotation     bool          // a rotation has not yet determined which password is valid
+	HoldsGeneratedPassword   bool          // deleting the directory needs force
 	RotatingSince            time.Time
 	PasswordExpiry           ExpiryTimes // when the password of UserOrClientID expires; set only for a fusion directory
 	// PasswordsMayHaveEnded is set if Oracle may have turned off password logins on this pod: the announced end is near or past, or an

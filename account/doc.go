@@ -139,6 +139,7 @@
 //	when a check or rotation is due   schedule.go and next_rotation.go apply the policy; password_due.go and token_due.go add pauses,
 //	                                  holds and retries to checks; Snapshot.NextSweepAction in due.go chooses the next action
 //	what a write makes of an entry    package rotation/patch
+//	what needs replace_user or force  rotation/patch/replace_user.go and rotation/store/generated.go
 //	which logins a write sends        planWrite in rotation/write_plan.go
 //	how a check is recorded           check_result.go
 //	what a success rests on           docs/contributors/design/evidence.md lists the functions

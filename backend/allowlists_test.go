@@ -2,6 +2,7 @@ package backend_test
 
 import (
 	"fmt"
+	"maps"
 	"net/http"
 	"strings"
 	"testing"
@@ -236,12 +237,20 @@ func TestSignerWithAHostPatternIsNotGivenToAnotherPod(t *testing.T) {
 	m.RefusedAs(usererror.InUse, logical.PatchOperation, "signers/fin", fields, "gl")
 }
 
-func TestOtherChangesOfTheURLSucceed(t *testing.T) {
+func TestOtherChangesOfTheURLNeedConfirmation(t *testing.T) {
 	t.Parallel()
+	confirmed := map[string]any{"replace_user": true}
+
 	t.Run("no other pod is stored", func(t *testing.T) {
 		t.Parallel()
 		forEachService(t, func(t *testing.T, s service) {
-			warnings := strings.Join(s.Put(s.path, s.otherPod()).Warnings, "\n")
+			stored := s.Stored()
+			s.RefusedAs(usererror.ReplacesUser, logical.UpdateOperation, s.path, s.otherPod(), "replace_user=true")
+			if !maps.Equal(stored, s.Stored()) {
+				t.Error("the refused write changed the storage")
+			}
+
+			warnings := strings.Join(s.Put(s.path, mounttest.Merge(s.otherPod(), confirmed)).Warnings, "\n")
 
 			if strings.Contains(warnings, "if you meant to add") {
 				t.Errorf("got the warnings %q, want no offer to serve the first pod through another domain", warnings)
@@ -255,7 +264,12 @@ func TestOtherChangesOfTheURLSucceed(t *testing.T) {
 			s.Put("integrations/other", s.Fields(map[string]any{"server_url": mounttest.Alias(s.Sim.URL())}))
 			s.Patch("integrations/gl", map[string]any{"signer": nil, "directory": nil})
 
-			s.Put(s.path, s.otherPod())
+			fields := s.otherPod()
+			if s.path != "signers/fin" { // an unused key can be replaced, but a directory's secret came from a person
+				s.RefusedAs(usererror.ReplacesUser, logical.UpdateOperation, s.path, fields)
+				fields = mounttest.Merge(fields, confirmed)
+			}
+			s.Put(s.path, fields)
 		})
 	})
 }

@@ -91,10 +91,10 @@ func allowedIntegrationsField() *framework.FieldSchema {
 	}
 }
 
-func replaceUserField() *framework.FieldSchema {
+func replaceUserField(confirms string) *framework.FieldSchema {
 	return &framework.FieldSchema{
 		Type:        framework.TypeBool,
-		Description: "Confirm that another user replaces the stored one, whose password is then deleted (default false). Not stored.",
+		Description: confirms + " (default false). Not stored.",
 	}
 }
 

@@ -86,11 +86,11 @@ func directoryFields() map[string]*framework.FieldSchema {
 		}
 	}
 
-	all["replace_user"] = replaceUserField()
+	all["replace_user"] = replaceUserField("Confirm another url or username, which deletes the stored secret")
 	all["retry_refused"] = retryRefusedField()
 	all["force"] = &framework.FieldSchema{
 		Type:        framework.TypeBool,
-		Description: "For a delete: delete the directory even if a rotation of its own password is unfinished (default false).",
+		Description: "For a delete: confirm it if the engine generated the directory's password, or is rotating it (default false).",
 	}
 
 	all["verify_connection"] = &framework.FieldSchema{

@@ -90,7 +90,8 @@ func addIntegrationSecretFields(all map[string]*framework.FieldSchema) {
 	all["password"] = &framework.FieldSchema{
 		Type: framework.TypeString,
 		Description: "The password. Keeps its value if omitted. With a signer it is optional: " +
-			"a patch to null then deletes it for good, but only after a token of the user has opened a module. Write-only.",
+			"a patch to null then deletes it for good, after a token of the user has opened a module. " +
+			"That needs replace_user, unless applications have read only tokens in the last 35 days. Write-only.",
 		DisplayAttrs: &framework.DisplayAttributes{Name: "Password", Sensitive: true},
 	}
 
@@ -159,10 +160,11 @@ func integrationFields() map[string]*framework.FieldSchema {
 	}
 
 	all["retry_refused"] = retryRefusedField()
-	all["replace_user"] = replaceUserField()
+	all["replace_user"] = replaceUserField("Confirm what cannot be undone: another server_url, username, standby_username or client_id, " +
+		"or the removal of a password that applications may need or that the engine generated")
 	all["force"] = &framework.FieldSchema{
 		Type:        framework.TypeBool,
-		Description: "For a delete: delete the integration even if a rotation is unfinished (default false).",
+		Description: "For a delete: confirm it if the engine generated a password of the integration, or is rotating one (default false).",
 	}
 	for alias, name := range aliases {
 		all[alias] = &framework.FieldSchema{
@@ -210,8 +212,8 @@ func pathIntegrations(b *backend) *framework.Path {
 An integration resembles a static role in Vault's LDAP or database engine. A write verifies the
 user first: the engine logs in and reads one row from each selected module. If Oracle rejects
 the login, nothing is stored. To keep the password off the command line, pass it as @FILE. To
-switch to another user, add cas or replace_user=true, because the engine then deletes the old
-user's password.
+switch to another pod, user or client, add replace_user=true, because the engine then deletes
+the old login.
 
     vault write oracle-financials/integrations/gl-prod \
         server_url=https://abcd.fa.us2.oraclecloud.com username=API_USER \

@@ -151,6 +151,7 @@ func (r retireHandlers) retire(ctx context.Context, req request) (*logical.Respo
 func passwordRemovalPatch(req request) patch.Integration {
 	options := writeOptions(req)
 	options.MustExist = true
+	options.ReplaceUser = true // retire has its own conditions, and force
 	return patch.Integration{
 		Options:         options,
 		Password:        patch.Null[secret.Value](),
@@ -195,7 +196,8 @@ func (r retireHandlers) checkTokensWork(name string, now time.Time) error {
 	if snapshot.Token == nil {
 		return usererror.New(usererror.PasswordNeeded,
 			"the password is kept until tokens work: add a signer with `vault patch MOUNT/integrations/%s signer=SIGNER`, "+
-				"or replace the password with a client secret; if its applications have moved to another integration, remove this one instead", name)
+				"or replace the password with a client secret; if its applications have moved to another integration, delete this one instead, "+
+				"with force=true if it was rotated", name)
 	}
 	if snapshot.RetirementReadiness(now) != account.RetirementNeedsTokens {
 		return nil

@@ -71,6 +71,7 @@ var signerReadOnlyFields = []string{"state", "state_since", "message", "action",
 func pathSigners(b *backend) *framework.Path {
 	fields := signerSchema()
 	fields["name"] = nameField("signer")
+	fields["replace_user"] = replaceUserField("Confirm another url while integrations use the signer, which destroys its key")
 	write := func(verb, summary string) *framework.PathOperation {
 		return newOperation(b.signerWrite, primaryNode, verb, "signer", summary, responses("The signer.", signerSchema()))
 	}

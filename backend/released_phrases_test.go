@@ -28,7 +28,7 @@ var releasedPhrases = map[string]struct {
 	}},
 	"client falls back from creds/ to token/": {"has no password", func(m *mounttest.Mount) string {
 		m.AddSigner(nil)
-		m.Patch("integrations/gl", map[string]any{"signer": "fin", "password": nil})
+		m.Patch("integrations/gl", map[string]any{"signer": "fin", "password": nil, "replace_user": true})
 		return said(m, logical.ReadOperation, "creds/gl", nil)
 	}},
 	"a proxy tells a disabled integration from Vault's denial": {"disabled=false", func(m *mounttest.Mount) string {

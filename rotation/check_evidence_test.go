@@ -84,7 +84,7 @@ func TestTokenRefusedToReaderChangesStatus(t *testing.T) {
 		mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: "API_OTHER", Password: mounttest.Password}))
 		m.Put("integrations/other", m.Fields(fields{"username": "API_OTHER", "signer": "fin"}))
 		m.Patch("integrations/gl", fields{"signer": "fin"})
-		m.Patch("integrations/gl", fields{"password": nil})
+		m.Patch("integrations/gl", fields{"password": nil, "replace_user": true})
 		mounttest.Must(t, m.Sim.Pod().Disable(mounttest.User))
 		m.Advance(20 * time.Minute)
 		m.Refused(http.StatusBadGateway, logical.ReadOperation, "token/gl", nil)

@@ -7,6 +7,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
@@ -21,13 +22,16 @@ func (w *Writer) DeleteDirectory(ctx context.Context, name string, force bool) e
 			return err
 		}
 
-		if cached, _ := w.cache.Directory(name); cached.Entry.Rotation.Phase() != account.PhaseIdle && !force {
+		cached, found := w.cache.Directory(name)
+		if cached.Entry.Rotation.Phase() != account.PhaseIdle && !force {
 			return usererror.New(usererror.RotationOpen,
 				"a rotation of the directory's own password is not finished: for the next step, run `vault read MOUNT/directories/%s`; "+
 					"to delete every password that may be valid, run `vault delete MOUNT/directories/%[1]s force=true`", name)
 		}
+		if cached.Entry.HoldsGeneratedPassword() && !force {
+			return errHoldsGeneratedPassword(store.DirectoryRef(name), cached.Entry)
+		}
 
-		cached, found := w.cache.Directory(name)
 		if err := tx.Delete(ctx, store.DirectoryRef(name)); err != nil {
 			return err
 		}
@@ -54,6 +58,9 @@ func (w *Writer) DeleteIntegration(ctx context.Context, name string, force bool)
 				"for the next step, run `vault read MOUNT/status/%s`; "+
 				"to delete every password that may be valid, run `vault delete MOUNT/integrations/%[2]s force=true`", phase, name)
 		}
+		if entry.HoldsGeneratedPassword() && !force {
+			return errHoldsGeneratedPassword(store.IntegrationRef(name), entry)
+		}
 
 		if err := w.bindSignerAndDirectoryPods(ctx, entry); err != nil {
 			return err
@@ -67,6 +74,13 @@ func (w *Writer) DeleteIntegration(ctx context.Context, name string, force bool)
 		}
 		return nil
 	})
+}
+
+// errHoldsGeneratedPassword returns the error for a deletion that lacks force. It names the pod, because the entry may be the wrong one.
+func errHoldsGeneratedPassword(ref store.Reference, entry store.Entry) error {
+	return usererror.New(usererror.PasswordNeeded, "nothing was deleted, because this %s holds the only copy of a password that the engine "+
+		"generated, which %s may still accept: if nothing needs it any more, run `vault delete MOUNT/%s force=true`",
+		ref.Noun(), oracle.Host(entry.Endpoint().URL), ref.Path())
 }
 
 // deleteUnusedLedger deletes an account's login ledger if no entry uses the account and the ledger lists no failed logins.

@@ -21,6 +21,7 @@ func secondServer(t *testing.T) (*oraclesim.Server, map[string]any) {
 	second := mounttest.NewTLSPod(t, oraclesim.User{Name: mounttest.User, Password: madeUpPassword})
 	return second, map[string]any{
 		"server_url": second.URL(), "ca_cert": string(second.CACertPEM()), "password": madeUpPassword, "directory": "domain",
+		"replace_user": true,
 	}
 }
 
@@ -146,7 +147,7 @@ func TestDirectoryOfAnotherDomainForgetsItsPods(t *testing.T) {
 	}
 	wantOwnPods(m, pod)
 
-	other := m.DomainFields(map[string]any{"url": mounttest.Alias(m.Sim.DomainURL())})
+	other := m.DomainFields(map[string]any{"url": mounttest.Alias(m.Sim.DomainURL()), "replace_user": true})
 	warnings := fmt.Sprint(m.Put("directories/domain", other).Warnings)
 	// Neither a login, a repeated write nor a restart makes the pod its own again.
 	m.Check()

@@ -128,7 +128,8 @@ func (r *Rotator) saveReconciled(
 
 	// Oracle has accepted another password. Store it, and end any rotation of this account.
 	setAt, remark := cred.EstimatePasswordDate(o, password, step.At)
-	generated := password.Equal(cred.Progress.Password) || cred.Side(o.Side).IsGenerated(password)
+	returnsToRotated := o.Action == account.UsePrevious && setAt.Equal(cred.LastRotation)
+	generated := password.Equal(cred.Progress.Password) || cred.Side(o.Side).IsGenerated(password) || returnsToRotated
 	next := cred.WithAcceptedPassword(o.Side, password, generated, setAt, result.Began, step.At)
 	if o.Action == account.Adopt || o.Action == account.UsePrevious {
 		next.Side(o.Side).SetByUs = false

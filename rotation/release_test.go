@@ -49,7 +49,7 @@ func TestReleaseSaysIfItSentNoToken(t *testing.T) {
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		m.AddSigner(nil)
 		m.Patch("integrations/gl", fields{"signer": "fin"})
-		m.Patch("integrations/gl", fields{"password": nil})
+		m.Patch("integrations/gl", fields{"password": nil, "replace_user": true})
 		mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: http.StatusUnauthorized}))
 		mounttest.AssertFields(t, "a check", m.Put("check/gl", nil).Data, fields{"reason": "token_refused", "release_refused": nil})
 
@@ -97,7 +97,7 @@ func TestReleaseOfPodNamesLockedTokenUserAndRejectedDirectory(t *testing.T) {
 		m.AddDirectories("domain")
 		m.AddSigner(nil)
 		m.Patch("integrations/gl", fields{"signer": "fin"})
-		m.Patch("integrations/gl", fields{"password": nil})
+		m.Patch("integrations/gl", fields{"password": nil, "replace_user": true})
 		m.Put("integrations/other", m.Fields(fields{
 			"username": mounttest.StandbyUser, "password": mounttest.StandbyPassword, "directory": "fusion",
 		}))

@@ -105,7 +105,7 @@ func TestWriteWithTokensEndsInTime(t *testing.T) {
 		"a pair, 14 seconds":                {fields: pair, delay: 14 * time.Second},
 		"a pair, six modules of 2½ seconds": {fields: mounttest.Merge(map[string]any{"modules": allModules}, pair), delay: 2500 * time.Millisecond},
 		"a token, and a directory that hangs": {
-			fields: map[string]any{"password": nil, "directory": "idm", "modules": allModules},
+			fields: map[string]any{"password": nil, "replace_user": true, "directory": "idm", "modules": allModules},
 			delay:  7 * time.Second,
 			fault:  &hangingLookups,
 			stored: true,

@@ -61,7 +61,7 @@ func TestDryRunAgreesWithPatch(t *testing.T) {
 		{usererror.CASMismatch, fields{"cas": 7}},
 		{"", fields{"owner": "Treasury"}},
 		{"", fields{"modules": "GL,AP"}},
-		{"", fields{"password": nil}},
+		{"", fields{"password": nil, "replace_user": true}},
 	} {
 		assertDryRunAgrees(m, c.code, patch, "integrations/single", c.request)
 	}

@@ -51,7 +51,7 @@ func TestWriteSendsOnlyPlannedLogins(t *testing.T) {
 		},
 		"directory":         {mode: none, given: []step{addDirectory}, sent: fields{"directory": "idm"}, calls: "lookup API_GL"},
 		"replaced password": {mode: fusion, given: []step{(*fixture).rotate}, sent: fields{"password": mounttest.Password}, status: 400},
-		"password removed":  {mode: none, given: []step{addSigner, useSigner}, sent: fields{"password": nil}, calls: "survey by token"},
+		"password removed":  {mode: none, given: []step{addSigner, useSigner}, sent: fields{"password": nil, "replace_user": true}, calls: "survey by token"},
 		"unverified":        {mode: pair, sent: fields{"password": "Horse-9-a", "standby_password": "Horse-9-b", "verify_connection": false}},
 		"refused password":  {mode: none, given: []step{refuseOnce}, sent: fields{"password": mounttest.Password}},
 		"retried password":  {mode: none, given: []step{refuseOnce}, sent: retry("password", mounttest.Password), calls: "login API_GL"},

@@ -61,7 +61,7 @@ func TestReplacedPasswordIsRefusedAfterDelete(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewRotatingMount(t, mounttest.ThroughFusion, oraclesim.Switches{})
 	m.Put("rotate/gl", nil)
-	m.Delete("integrations/gl")
+	m.ForceDelete("integrations/gl")
 	m.RefusedAsReplaced("integrations/gl", m.Fields(), "cas=0")
 	m.RefusedAsReplaced("integrations/other", m.Fields(map[string]any{"verify_connection": false}), "cas=0")
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, mounttest.Password)) // somebody restores the old password

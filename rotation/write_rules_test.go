@@ -105,6 +105,7 @@ func secretsAreSentAgain(m *mounttest.Mount, k kind) {
 	for field, value := range (fields{k.urlField: alias, "ca_cert": strings.Repeat(string(m.Sim.CACertPEM()), 2)}) {
 		sent := mounttest.Merge(mounttest.AsJSON(m.T, m.Read(k.path)), k.secrets) // a read that is written back
 		sent[field] = value
+		sent["replace_user"] = field == k.urlField
 
 		for omitted := range k.secrets {
 			partial := maps.Clone(sent)
@@ -215,16 +216,6 @@ func TestDamagedSettingsCanBeDeleted(t *testing.T) {
 	m.Restart()
 	m.Delete("config")
 	m.Read("status/gl")
-}
-
-func TestGeneratedPasswordIsNotLostAtNewAddress(t *testing.T) {
-	t.Parallel()
-	m := mounttest.NewRotatingMount(t, mounttest.SelfManaged, oraclesim.Switches{})
-	m.Put("rotate/gl", nil)
-	sent := fields{"server_url": mounttest.Alias(m.Sim.URL()), "password": "Another-Horse-9"}
-	m.RefusedAs(usererror.ReplacesUser, patch, "integrations/gl", sent, "replace_user")
-	sent["password"] = m.Read("creds/gl")["password"]
-	m.Patch("integrations/gl", sent)
 }
 
 func TestSweepRemainingIncludesWorkBeyondLimit(t *testing.T) {

@@ -78,7 +78,7 @@ func TestNewSignerAddressReplacesKeys(t *testing.T) {
 	t.Parallel()
 	m := newMountWithEachKind(t)
 	old := fmt.Sprint(m.Read("signers/fin/certificate")["alias"])
-	wantWarning(t, m.Patch("signers/fin", fields{"url": mounttest.Alias(m.Sim.DomainURL())}), old)
+	wantWarning(t, m.Patch("signers/fin", fields{"url": mounttest.Alias(m.Sim.DomainURL()), "replace_user": true}), old)
 	if m.Put("signers/fin/check", nil).Data["state"] == "ok" || strings.Contains(m.Stored()["signer/fin"], old) {
 		t.Error("the old key is still in use")
 	}
@@ -95,7 +95,8 @@ func TestMovedDirectoryGetsNoCertificates(t *testing.T) {
 	t.Parallel()
 	m := newMountWithEachKind(t)
 	m.Put("signers/other", m.SignerFields(fields{"directory": "iam"}))
-	wantWarning(t, m.Patch("directories/iam", fields{"url": mounttest.Alias(m.Sim.DomainURL()), "client_secret": mounttest.ClientKey}), "signer/other")
+	moved := fields{"url": mounttest.Alias(m.Sim.DomainURL()), "client_secret": mounttest.ClientKey, "replace_user": true}
+	wantWarning(t, m.Patch("directories/iam", moved), "signer/other")
 	m.Sim.Pod().ResetLogs()
 	m.Delete("signers/other") // removing and importing certificates use the same code
 	if n := len(m.Sim.Pod().Requests()); n > 0 {
@@ -133,12 +134,13 @@ func TestPasswordIsNotRemovedOnStaleTokenProof(t *testing.T) {
 	t.Parallel()
 	m := newMountWithEachKind(t)
 	m.Put("signers/new", m.SignerFields(nil))
-	for _, more := range []fields{{"signer": "new"}, {"username": "API_X", "replace_user": true}, {"ca_cert": nil}} {
-		m.RefusedAs(usererror.PasswordNeeded, patch, "integrations/single", mounttest.Merge(fields{"password": nil, "verify_connection": false}, more))
+	removal := fields{"password": nil, "replace_user": true, "verify_connection": false}
+	for _, more := range []fields{{"signer": "new"}, {"username": "API_X"}, {"ca_cert": nil}} {
+		m.RefusedAs(usererror.PasswordNeeded, patch, "integrations/single", mounttest.Merge(more, removal))
 	}
 	m.Patch("signers/fin", fields{"client_id": "unknown"})
 	for _, verify := range []bool{false, true} {
-		m.Refused(400, patch, "integrations/single", fields{"password": nil, "verify_connection": verify})
+		m.Refused(400, patch, "integrations/single", fields{"password": nil, "replace_user": true, "verify_connection": verify})
 	}
 	m.Read("creds/single")
 }

@@ -1,42 +1,15 @@
 package rotation_test
 
 import (
-	"fmt"
 	"net/http"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
-
-func TestWriteNamesReplacedAddress(t *testing.T) {
-	t.Parallel()
-	for _, operation := range []logical.Operation{write, patch} {
-		m := mounttest.NewDomainMount(t, oraclesim.Switches{})
-		for path, entry := range map[string]fields{
-			"integrations/gl": m.Fields(),
-			"directories/pod": m.FusionFields(nil), "directories/idm": m.DomainFields(nil),
-		} {
-			field := "url"
-			if entry[field] == nil {
-				field = "server_url"
-			}
-			first := fmt.Sprint(entry[field])
-			m.Put(path, entry)
-			if warnings := m.Ok(operation, path, entry).Warnings; strings.Contains(fmt.Sprint(warnings), first) {
-				t.Errorf("%s %s at the same address warns: %q", operation, path, warnings)
-			}
-
-			entry[field], entry["verify_connection"] = mounttest.Alias(first), false
-			wantWarning(t, m.Ok(operation, path, entry), first)
-		}
-	}
-}
 
 func TestLengthsCountCharacters(t *testing.T) {
 	t.Parallel()

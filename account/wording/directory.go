@@ -167,7 +167,11 @@ func directoryRefused(d account.Directory, h account.DirectoryHealth, hold locko
 func withDirectoryRemovalAdvice(diagnosed diagnosis, d account.Directory, state account.DirectoryState) diagnosis {
 	loginsFail := (state == account.DirectoryHeld || state == account.DirectoryRejected) && !d.HasUnsettledRotation
 	if loginsFail && d.Kind == oracle.FusionDirectory && d.PasswordsMayHaveEnded {
-		diagnosed.passwordLoginsEndedStep = "If Oracle has ended password logins, remove this directory from its integrations, and delete it."
+		deletion := "delete it."
+		if d.HoldsGeneratedPassword {
+			deletion = "delete it with force=true."
+		}
+		diagnosed.passwordLoginsEndedStep = "If Oracle has ended password logins, remove this directory from its integrations, and " + deletion
 		return diagnosed.note("A directory of the type identity_domain needs no password.")
 	}
 	return diagnosed

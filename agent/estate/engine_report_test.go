@@ -61,7 +61,7 @@ func TestEngineReportIsParsedAtEachMigrationStep(t *testing.T) {
 		t.Errorf("with a reader of the password: %s, %+v", step, known.Statuses[0].Usage)
 	}
 
-	m.Patch("integrations/gl", map[string]any{"password": nil})
+	m.Patch("integrations/gl", map[string]any{"password": nil, "replace_user": true})
 	known, step = report()
 	if step != estate.StepDone || known.IntegrationCountByAccess[account.AccessToken] != 1 || known.Statuses[0].Expiry != nil {
 		t.Errorf("without a password: %s, %+v", step, known)

@@ -46,6 +46,12 @@ func (m *Mount) Delete(path string) *logical.Response {
 	return m.Ok(logical.DeleteOperation, path, nil)
 }
 
+// ForceDelete deletes an entry that holds a generated password. The request must succeed.
+func (m *Mount) ForceDelete(path string) *logical.Response {
+	m.T.Helper()
+	return m.Ok(logical.DeleteOperation, path, map[string]any{"force": true})
+}
+
 // Do makes a request as Vault would, with an existence check before a write. It validates the response against the path's schema.
 func (m *Mount) Do(operation logical.Operation, path string, data map[string]any) (*logical.Response, error) {
 	m.T.Helper()

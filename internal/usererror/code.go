@@ -13,7 +13,7 @@ const (
 	MissingReference  Code = "missing_reference"   // a named policy, directory or signer does not exist
 	InUse             Code = "in_use"              // another entry refers to this one, or has its OAuth client
 	UserTaken         Code = "user_taken"          // another integration has this user
-	ReplacesUser      Code = "replaces_user"       // the write would delete a secret, and was not confirmed
+	ReplacesUser      Code = "replaces_user"       // the write cannot be undone, and lacks replace_user
 	SecretRequired    Code = "secret_required"     // a write that changes the URL, user or CA certificate must resend the secret
 	HostNotAllowed    Code = "host_not_allowed"    // allowed_hosts excludes the host
 	NotPermitted      Code = "not_permitted"       // a directory's or signer's allowlist excludes the integration
@@ -23,7 +23,7 @@ const (
 	NoPassword        Code = "no_password"         // the entry has no such password
 	Disabled          Code = "disabled"            // the integration or its signer is disabled
 	NoSigner          Code = "no_signer"           // the integration has no signer
-	PasswordNeeded    Code = "password_needed"     // the password cannot be removed or omitted
+	PasswordNeeded    Code = "password_needed"     // the password cannot be removed or omitted, or its deletion lacks force
 	PasswordReplaced  Code = "password_replaced"   // a rotation has replaced this password
 	BadPasswordPolicy Code = "bad_password_policy" // Vault's password policy generates no usable password
 	RotationOpen      Code = "rotation_open"       // a rotation is not finished

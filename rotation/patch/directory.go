@@ -35,8 +35,8 @@ type DirectoryLoginFields struct {
 type DirectoryChange struct {
 	Entry    store.DirectoryEntry
 	Warnings []string
-	// MissingConfirmationErr is non-nil if the write deletes a password without the operator's confirmation. The write then fails
-	// with this error.
+	// MissingConfirmationErr is non-nil if the write needs replace_user, and lacks it. The caller returns it only if the write is
+	// otherwise valid.
 	MissingConfirmationErr error
 
 	ChangesLogin bool // a field that affects the login has changed
@@ -95,10 +95,7 @@ func (p Directory) Apply(old store.DirectoryEntry, now time.Time) (DirectoryChan
 	// this write ignores that date too.
 	d.Entry.PreviousSetAt = p.PasswordSetTime.previousSetAtAfterWrite(d.Entry.PreviousSetAt, d.dateRemark)
 
-	// Deleting a user's password needs replace_user. The error is not returned here, so that the caller can first check that the write is
-	// otherwise valid.
-	d.MissingConfirmationErr = p.checkNoPasswordLost(old, d.Entry, "replace_user=true")
-	d.warn(addressWarnings(old, d.Entry)...)
+	d.MissingConfirmationErr = d.checkConfirmed()
 	return d.DirectoryChange, nil
 }
 
@@ -117,7 +114,7 @@ func (d *directoryDraft) applyType() error {
 	case d.patch.Type.Null:
 		return errEmpty("type")
 	case !d.creates() && kind != d.old.Kind:
-		return usererror.BadRequest("type cannot be changed: create a directory with another name, or delete this one first")
+		return usererror.BadRequest("type cannot be changed: create a directory with another name")
 	case kind == "":
 		return usererror.BadRequest("type is required: fusion (Fusion SCIM on the pod) or identity_domain (OCI IAM)")
 	case kind != oracle.FusionDirectory && kind != oracle.IdentityDomain:

@@ -51,8 +51,8 @@ type Integration struct {
 type IntegrationChange struct {
 	Entry    store.IntegrationEntry
 	Warnings []string
-	// MissingConfirmationErr is non-nil if the write deletes a password without the operator's confirmation. The write then fails
-	// with this error.
+	// MissingConfirmationErr is non-nil if the write needs replace_user, and lacks it. The caller returns it only if the write is
+	// otherwise valid.
 	MissingConfirmationErr error
 
 	HasNewPassword         bool         // the password differs from the stored one
@@ -125,9 +125,8 @@ func (p Integration) Apply(old store.IntegrationEntry, stored account.Snapshot, 
 		return IntegrationChange{}, err
 	}
 
-	d.MissingConfirmationErr = p.checkUserChangeConfirmed(old, d.Entry)
+	d.MissingConfirmationErr = d.checkConfirmed()
 	d.RepeatsSecret = p.Client.Secret.HasValue() && store.Unchanged(d.old, d.Entry)
-	d.warn(addressWarnings(old, d.Entry)...)
 	d.warnOfRemovedSecret()
 	if old.Signer != "" && !d.Entry.HasTokens() && stored.TokensInUse(now) {
 		d.warn("applications have read tokens in the last 35 days, and get none without a signer: " +

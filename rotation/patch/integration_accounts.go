@@ -190,8 +190,8 @@ func (d *integrationDraft) applyPasswordOrTokens() error {
 	case !e.HasTokens() && (e.NoPassword || removes):
 		return usererror.New(usererror.PasswordNeeded, "an integration needs a password, a signer or a client secret: send one of them")
 	case removes && e.Standby != nil:
-		return usererror.BadRequest("the password of a pair cannot be removed: "+
-			"end the pair first with `vault patch MOUNT/integrations/%s standby_username=null standby_password=null`", name)
+		return usererror.BadRequest("the password of a pair cannot be removed alone: "+
+			"when applications read tokens, run `vault write -f MOUNT/retire/%s`, or send standby_username=null too, with replace_user=true", name)
 	case removes && d.old.Rotation.Phase() != account.PhaseIdle:
 		return errRotationOpen(name, d.old.Rotation.Phase())
 	case e.NoPassword && e.Standby != nil:
@@ -233,7 +233,7 @@ func (d *integrationDraft) checkSecretsResent() error {
 	})
 	if err != nil && exchangesUsers(d.old, d.Entry) {
 		// If the write names the standby as username, err's advice to set a new password in Oracle would break the pair.
-		return usernameIsStandbyError(usererror.SecretRequired)
+		return usererror.New(usererror.SecretRequired, usernameIsStandby)
 	}
 	return err
 }

@@ -37,7 +37,7 @@ type Options struct {
 	DryRun               bool   // check all that needs no request to Oracle, and store nothing
 	ReplaceOnlyIfRefused bool   // replace the password only if Oracle refuses it; never try one that the account had earlier
 	RetryRefused         bool   // try the password even if Oracle refused it before, within the operator's login budget
-	ReplaceUser          bool   // the operator confirms that the write may delete the stored user's password
+	ReplaceUser          bool   // the operator confirms a write that cannot be undone; see replace_user.go
 }
 
 // isCleared reports whether a text field was sent as null or empty.

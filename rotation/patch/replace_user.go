@@ -9,19 +9,99 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// checkUserChangeConfirmed refuses a write that would replace an integration's user and so delete the stored password, unless the request has
-// replace_user or cas. Otherwise a team that picked an existing integration's name by accident would overwrite another team's password.
-func (p Integration) checkUserChangeConfirmed(old, next store.IntegrationEntry) error {
-	if old.ID == "" || p.CAS.HasValue() { // checkCAS has already compared cas with credential_version
+// This file decides which writes need replace_user=true, because they cannot be undone. A warning would come too late, and Terraform and
+// playbooks show none. The field cas is no confirmation, because playbooks send it with every write.
+
+// checkConfirmed returns an error if the write needs replace_user, and lacks it.
+func (d *integrationDraft) checkConfirmed() error {
+	if d.creates() || d.patch.ReplaceUser {
+		return nil
+	}
+	if exchangesUsers(d.old, d.Entry) {
+		return usererror.New(usererror.ReplacesUser, "%s; only to exchange the accounts by hand, send replace_user=true", usernameIsStandby)
+	}
+	if err := checkSameLogins(d.old, d.Entry); err != nil {
+		return err
+	}
+
+	endsPair := d.old.Standby != nil && d.Entry.Standby == nil
+	switch {
+	case d.RemovesPassword && d.oldSnapshot.PasswordUnused(d.now):
+		return nil
+	case d.RemovesPassword:
+		return errUnconfirmed("applications may still need the password that this write removes",
+			"when they read tokens, run `vault write -f MOUNT/retire/"+d.patch.Name+"`")
+	case endsPair && d.old.Rotation.MayHaveGenerated(*d.old.Standby):
+		return errUnconfirmed("ending the pair deletes the only copy of the password that the engine generated for "+d.old.Standby.Username,
+			"omit standby_username and standby_password")
+	}
+	return d.patch.checkGeneratedPasswordKept(d.old, d.Entry, d.old.HoldsGeneratedPassword())
+}
+
+// checkConfirmed returns an error if the write needs replace_user, and lacks it.
+func (d *directoryDraft) checkConfirmed() error {
+	isDomain := d.Entry.Kind == oracle.IdentityDomain
+	switch {
+	case d.creates(), d.patch.ReplaceUser:
+		return nil
+	case isDomain && d.Entry.URL != d.old.URL:
+		return errUnconfirmed("another url deletes this directory's client secret for "+oracle.Host(d.old.URL),
+			"write the other domain's directory under another name")
+	case isDomain: // another client of the same domain serves the same users
 		return nil
 	}
 
-	confirmation := fmt.Sprintf("cas=%d (its credential_version) or replace_user=true", old.CredentialVersion)
-	err := p.checkNoPasswordLost(old, next, confirmation)
-	if err != nil && exchangesUsers(old, next) {
-		return usernameIsStandbyError(usererror.ReplacesUser)
+	if err := checkSameLogins(d.old, d.Entry); err != nil {
+		return err
 	}
-	return err
+	return d.patch.checkGeneratedPasswordKept(d.old, d.Entry, d.old.HoldsGeneratedPassword())
+}
+
+// CheckConfirmed returns an error if the write destroys the key of a signer that integrations use, and lacks replace_user. The argument
+// integrations names them.
+func (p Signer) CheckConfirmed(old, next store.SignerEntry, integrations []string) error {
+	if p.ReplaceUser || len(integrations) == 0 || old.Signer.ID == "" || old.Signer.URL == next.Signer.URL {
+		return nil
+	}
+	return errUnconfirmed("another url destroys the key that gets the tokens of "+usererror.SomeOf(integrations),
+		"write the other domain's signer under another name")
+}
+
+// checkSameLogins returns an error if a write gives an integration or directory another address, user or client ID. Such a write is often
+// meant for another pod or team, and has the name of this entry by mistake.
+func checkSameLogins(old, next store.Entry) error {
+	from := old.Endpoint()
+	before := old.Logins()
+	after := next.Logins()
+	replaces := func(field string, login store.LoginWithFieldNames) string {
+		return fmt.Sprintf("this name holds the login of %s on %s, which another %s would replace for good", login.Username, oracle.Host(from.URL), field)
+	}
+
+	if from.URL != next.Endpoint().URL {
+		return errUnconfirmed(replaces(from.URLFieldName, before[0]),
+			"use another name for another pod, or a move for a pod's new address (`vault path-help MOUNT/moves/NAME`)")
+	}
+	for i := range min(len(before), len(after)) {
+		if !before[i].SameUser(after[i].PasswordsEntry) {
+			return errUnconfirmed(replaces(after[i].UserField, before[i]), "write the other user under another name")
+		}
+	}
+	return nil
+}
+
+// checkGeneratedPasswordKept returns an error if a write would delete a generated password without a login that shows another one to be
+// valid. An unverified write normally keeps the old password as a fallback, but not with another ca_cert; see withFallbackPasswords.
+func (o Options) checkGeneratedPasswordKept(old, next store.Entry, holdsGenerated bool) error {
+	if o.Verify || !holdsGenerated || old.Endpoint().CACert == next.Endpoint().CACert {
+		return nil
+	}
+	return errUnconfirmed("another ca_cert deletes the only copy of a password that the engine generated, and no login has shown that it has ended",
+		"give the pod its new CA by a move (`vault path-help MOUNT/moves/NAME`)")
+}
+
+// errUnconfirmed returns the error for a write that lacks replace_user. It offers the safe way before the confirmation.
+func errUnconfirmed(harm, safeWay string) error {
+	return usererror.New(usererror.ReplacesUser, "nothing was stored, because %s: %s; if you do mean this, send replace_user=true", harm, safeWay)
 }
 
 // exchangesUsers reports whether a write sends the user name of a pair's standby as username. That happens if the request was prepared
@@ -30,31 +110,6 @@ func exchangesUsers(old, next store.IntegrationEntry) bool {
 	return old.Standby != nil && account.IDOf(old.Standby.Username, "") == account.IDOf(next.Username, "")
 }
 
-func usernameIsStandbyError(code usererror.Code) error {
-	return usererror.New(code, "nothing was stored, because username is now the standby account of this pair, "+
-		"as rotations exchange the two accounts: omit both user names and their passwords")
-}
-
-// checkNoPasswordLost refuses a write that would delete a password stored in an integration or directory, unless replace_user is set. The
-// argument confirmation is the part of the error that names the fields with which the operator can confirm the deletion.
-func (o Options) checkNoPasswordLost(old, next store.Entry, confirmation string) error {
-	login, lost := store.LoginLosingPassword(old, next)
-	if !lost || o.ReplaceUser {
-		return nil
-	}
-	return usererror.New(usererror.ReplacesUser, "nothing was stored, because this would delete the password of the user %s on %s: "+
-		"write the other user under another name, or send %s to replace the user",
-		login.Username, oracle.Host(old.Endpoint().URL), confirmation)
-}
-
-// addressWarnings returns a warning if a write gives an existing integration or directory another address. The write may have been meant
-// for a user of the same name on another pod.
-func addressWarnings(old, next store.Entry) []string {
-	from := old.Endpoint()
-	to := next.Endpoint()
-	if from.URL == "" || from.URL == to.URL {
-		return nil
-	}
-	return []string{fmt.Sprintf("%s %s is replaced by %s, and this name keeps no login for the old address: "+
-		"if both addresses are in use, store each under its own name", to.URLFieldName, from.URL, to.URL)}
-}
+// usernameIsStandby is the text of the error for a write that exchangesUsers.
+const usernameIsStandby = "nothing was stored, because username is now the standby account of this pair, " +
+	"as rotations exchange the two accounts: omit both user names and their passwords"

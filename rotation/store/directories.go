@@ -290,6 +290,7 @@ func (c *Cache) DirectoryStatus(mount, name string, k CachedDirectory, now time.
 	policy := c.DirectoryPolicy(k.Entry)
 	end := c.Config().PasswordsEnd()
 	d.Mount = shell.Mount(mount)
+	d.HoldsGeneratedPassword = k.Entry.HoldsGeneratedPassword()
 	d.PasswordExpiry = policy.ExpiryTimes(k.Entry.EffectivePasswordSetTime())
 	expired := !d.PasswordExpiry.Expiry.IsZero() && !now.Before(d.PasswordExpiry.Expiry)
 	d.PasswordsMayHaveEnded = account.NearPasswordLoginsEnd(end, expired, now) || len(c.integrationsWithLoginsEnded(d.URL)) > 0

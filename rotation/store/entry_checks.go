@@ -6,7 +6,6 @@ import (
 	"iter"
 	"slices"
 
-	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
@@ -36,24 +35,6 @@ func CheckSecretsResent(old, next Entry, sent map[string]bool) error {
 	}
 
 	return nil
-}
-
-// LoginLosingPassword reports whether a write would delete a password that may exist only in Vault, and returns the affected login.
-// That happens if the user changes, or if the URL changes and the engine generated the password. Client secrets are exempt,
-// because Oracle's console shows them.
-func LoginLosingPassword(old, next Entry) (LoginWithFieldNames, bool) {
-	from := old.Endpoint().URL
-	to := next.Endpoint().URL
-	for before, after := range matchedLogins(old, next) {
-		otherUser := account.IDOf(before.Username, from) != account.IDOf(after.Username, from)
-		generated := (before.PasswordGenerated && !before.Password.Equal(after.Password)) || before.CandidateCount() > 0
-		lost := otherUser || (from != to && generated)
-		if lost && before.SecretField != "client_secret" {
-			return before, true
-		}
-	}
-
-	return LoginWithFieldNames{}, false
 }
 
 // matchedLogins pairs each of the old entry's logins with the login that replaces it. It skips logins that had no secret.

@@ -14,7 +14,7 @@ func TestPasswordInheritsNoOutageOfTheDomain(t *testing.T) {
 	for field, leavePassword := range map[string]func(*mounttest.Mount){
 		"signer": func(m *mounttest.Mount) {
 			addSigner(m, nil)
-			m.Patch("integrations/gl", map[string]any{"password": nil})
+			m.Patch("integrations/gl", map[string]any{"password": nil, "replace_user": true})
 		},
 		"client_secret": func(m *mounttest.Mount) {
 			m.AddOAuthClient(mounttest.OAuthID, mounttest.OAuthSecret)

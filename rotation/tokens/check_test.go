@@ -26,7 +26,7 @@ var domainDown = oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: http.Statu
 func useOnlyTokens(m *mounttest.Mount) {
 	m.T.Helper()
 	addSigner(m, nil)
-	m.Patch("integrations/gl", map[string]any{"password": nil})
+	m.Patch("integrations/gl", map[string]any{"password": nil, "replace_user": true})
 	m.Advance(time.Minute)
 }
 

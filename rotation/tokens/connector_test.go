@@ -34,7 +34,7 @@ func TestConnectorPointsToProxy(t *testing.T) {
 		t.Errorf("it answers with %v", first[password])
 	}
 
-	m.Patch("integrations/gl", map[string]any{"password": nil})
+	m.Patch("integrations/gl", map[string]any{"password": nil, "replace_user": true})
 	if again := m.Read("connector/gl"); again[password] != first[password] || again[server] != address {
 		t.Error("after the password was removed it answers otherwise")
 	}

@@ -90,7 +90,7 @@ func scenarios(t *testing.T) []scenario {
 	}
 
 	give := request(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
-	remove := request(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
+	remove := request(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil, "replace_user": true})
 	return []scenario{
 		{"making a signer", newSnapshot(t, func(*mounttest.Mount) {}), true, create, create},
 		{"renewing by a directory", newSnapshot(t, withGL(withDirectory)), true, rotate, nil},

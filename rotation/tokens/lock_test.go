@@ -69,7 +69,7 @@ func TestLockOfOnlyUserDoesNotCountAgainstKey(t *testing.T) {
 			m.AddDirectories("")
 			m.AddSigner(nil)
 			m.Patch("integrations/gl", map[string]any{"signer": "fin", "directory": directory})
-			m.Patch("integrations/gl", map[string]any{"password": nil})
+			m.Patch("integrations/gl", map[string]any{"password": nil, "replace_user": true})
 
 			mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
 			m.Advance(5 * time.Hour)

@@ -68,7 +68,7 @@ func events() map[string]func(*history) {
 		"a person checks gl":            asks(logical.UpdateOperation, "check/gl", nil),
 		"a person shortens tokens":      asks(logical.PatchOperation, "signers/fin", map[string]any{"token_ttl": "2m"}),
 		"a person takes other scopes":   asks(logical.PatchOperation, "signers/fin", map[string]any{"scope": "urn:other"}),
-		"a person removes the password": asks(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil}),
+		"a person removes the password": asks(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil, "replace_user": true}),
 		"passwords end": func(h *history) {
 			h.switches.PasswordLoginsEnded = true
 			_ = pod(h).SetSwitches(h.switches)

@@ -174,7 +174,7 @@ func TestMissingTokenOrPasswordNamesOtherPath(t *testing.T) {
 	m.Refused(404, logical.ReadOperation, "token/none", nil)
 
 	m.Patch("integrations/gl", map[string]any{"signer": "fin"})
-	m.Patch("integrations/gl", map[string]any{"password": nil})
+	m.Patch("integrations/gl", map[string]any{"password": nil, "replace_user": true})
 	m.RefusedAs(usererror.NoPassword, logical.ReadOperation, "creds/gl", nil, "token/gl")
 	m.RefusedAs(usererror.NoPassword, logical.ReadOperation, "connector/gl", nil, "token/gl")
 	if list := m.Listed("token/"); list != "[gl]" {

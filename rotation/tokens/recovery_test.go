@@ -23,7 +23,7 @@ func TestRemovingPasswordEndsHold(t *testing.T) {
 		}
 		m.AssertLogins(4)
 
-		m.Patch("integrations/gl", map[string]any{"password": nil})
+		m.Patch("integrations/gl", map[string]any{"password": nil, "replace_user": true})
 		for range 2 {
 			status := m.Read("status/gl")
 			mounttest.AssertFields(t, "without a password", status,
@@ -48,7 +48,7 @@ func TestRecoveryAfterDomainRefusals(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		addSigner(m, nil)
-		m.Patch("integrations/gl", map[string]any{"password": nil})
+		m.Patch("integrations/gl", map[string]any{"password": nil, "replace_user": true})
 		m.Put("signers/spare", m.SignerFields(nil)) // no integration uses it
 		m.TrustSigner("spare")
 		m.Put("signers/spare/check", nil)
@@ -79,7 +79,7 @@ func TestDirectoryAllowsRetryAfterFourRefusedTokens(t *testing.T) {
 				m.Patch("integrations/gl", map[string]any{"directory": "idm"})
 				addSigner(m, nil)
 				m.Advance(3 * day)
-				m.Patch("integrations/gl", map[string]any{"password": nil})
+				m.Patch("integrations/gl", map[string]any{"password": nil, "replace_user": true})
 				mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
 				m.Advance(20 * day)
 				mounttest.AssertFields(t, "locked", m.Read("status/gl"), map[string]any{"reason": "account_locked", "severity": "critical"})

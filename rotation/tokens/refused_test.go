@@ -18,7 +18,7 @@ func TestRefusedTokensAreRetriedWithBackoff(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{DomainNotLoginStore: true}, func(m *mounttest.Mount) {
 		addSigner(m, nil)
-		m.Patch("integrations/gl", map[string]any{"password": nil})
+		m.Patch("integrations/gl", map[string]any{"password": nil, "replace_user": true})
 		mounttest.Must(t, m.Sim.Pod().Disable(mounttest.User)) // only in the pod, not in the domain
 		m.Advance(25 * time.Hour)
 		mounttest.AssertFields(t, "refused", m.Read("status/gl"), map[string]any{"state": "rejected", "reason": "token_refused", "severity": "critical"})
@@ -46,7 +46,7 @@ func TestRefusedWritesShowInStatusWithSigner(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{DomainNotLoginStore: true}, func(m *mounttest.Mount) {
 		addSigner(m, nil)
-		m.Patch("integrations/gl", map[string]any{"password": nil})
+		m.Patch("integrations/gl", map[string]any{"password": nil, "replace_user": true})
 		m.Advance(2 * time.Hour)
 		mounttest.Must(t, m.Sim.Pod().Disable(mounttest.User))
 		for range 4 {
@@ -67,7 +67,7 @@ func TestRecoveryAfterRefusedTokens(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{DomainNotLoginStore: true}, func(m *mounttest.Mount) {
 		addSigner(m, nil)
-		m.Patch("integrations/gl", map[string]any{"password": nil})
+		m.Patch("integrations/gl", map[string]any{"password": nil, "replace_user": true})
 		mounttest.Must(t, m.Sim.Pod().Disable(mounttest.User))
 		m.Advance(20 * time.Hour)
 		mounttest.Must(t, m.Sim.Pod().Enable(mounttest.User))

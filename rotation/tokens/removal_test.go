@@ -32,7 +32,7 @@ func TestRestoringRetiredPasswordWarns(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		addSigner(m, nil)
-		m.Patch("integrations/gl", map[string]any{"password": nil})
+		m.Patch("integrations/gl", map[string]any{"password": nil, "replace_user": true})
 		for _, warns := range []bool{true, false} {
 			if warnings := m.Write().Warnings; strings.Contains(fmt.Sprint(warnings), "was retired") != warns {
 				t.Errorf("got the warnings %q", warnings)

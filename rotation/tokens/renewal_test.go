@@ -45,7 +45,7 @@ func TestOperatorRenewsCertificate(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		addSigner(m, shortLived)
-		m.Patch("integrations/gl", map[string]any{"password": nil})
+		m.Patch("integrations/gl", map[string]any{"password": nil, "replace_user": true})
 		readDaily(m, 14)
 		mounttest.AssertFields(t, "before", m.Read("status/gl"), map[string]any{"state": "ok"})
 		readDaily(m, 4)
@@ -112,7 +112,7 @@ func TestRestoreOfSnapshotFromBeforeRenewal(t *testing.T) {
 					addManagedSigner(m)
 				} else {
 					addSigner(m, shortLived)
-					m.Patch("integrations/gl", map[string]any{"password": nil})
+					m.Patch("integrations/gl", map[string]any{"password": nil, "replace_user": true})
 				}
 
 				readDaily(m, 5)

@@ -82,7 +82,7 @@ func TestKeysAndTokensDoNotLeak(t *testing.T) {
 	mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, false))
 	m.Restart()
 	shown(logical.ReadOperation, "token/gl", nil)
-	shown(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
+	shown(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil, "replace_user": true})
 	reads()
 	wantNoSecret(m, "the log", logged.String(), token)
 	if logged.Len() == 0 {

@@ -30,7 +30,7 @@ func addManagedSigner(m *mounttest.Mount) {
 	m.Advance(5 * time.Minute)
 	mounttest.AssertFields(m.T, "by its directory", m.Read("signers/fin"), map[string]any{"state": "ok"})
 	m.Patch("integrations/gl", map[string]any{"signer": "fin"})
-	m.Patch("integrations/gl", map[string]any{"password": nil})
+	m.Patch("integrations/gl", map[string]any{"password": nil, "replace_user": true})
 }
 
 // trustedAliases returns the aliases of the domain's certificates, separated by spaces.

@@ -41,6 +41,9 @@ func (m *Manager) WriteSigner(ctx context.Context, p patch.Signer) (warnings []s
 		if err := store.CheckCrossPodOverwrite(m.cache, store.SignerRef(p.Name), old, next); err != nil {
 			return nil, err
 		}
+		if err := p.CheckConfirmed(old, next, m.cache.IntegrationsUsingSigner(p.Name)); err != nil {
+			return nil, err
+		}
 		warnings = append(warnings, m.cache.AllowlistExclusionWarnings(store.SignerRef(p.Name), old, next)...)
 
 		if next.Signer.URL != old.Signer.URL {

@@ -165,7 +165,7 @@ func (w *world) reshape(it *integration) {
 	switch path := "integrations/" + it.name; it.Shape {
 	case Single, Pair, TokensOnly:
 	case EndedPair:
-		w.patch(path, fields{"standby_username": nil, "standby_password": nil})
+		w.patch(path, fields{"standby_username": nil, "standby_password": nil, "replace_user": true})
 	case Retired, RetiredPair, InvalidatedPair:
 		w.write("retire/"+it.name, fields{"force": true, "invalidate": it.Shape == InvalidatedPair})
 	case ReplacedUser:

@@ -96,7 +96,7 @@ func TestCertificatesAreRenewedUnderLoad(t *testing.T) {
 	})).Want(http.StatusOK)
 	alias := awaitRenewal(m, "")
 	m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, password).With(e2etest.Fields{"signer": "fin"})).Want(http.StatusOK)
-	m.Patch("integrations/gl", e2etest.Fields{"password": nil}).Want(http.StatusOK)
+	m.Patch("integrations/gl", e2etest.Fields{"password": nil, "replace_user": true}).Want(http.StatusOK)
 
 	reading, cancel := context.WithCancel(t.Context())
 	var running sync.WaitGroup

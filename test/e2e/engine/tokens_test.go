@@ -65,7 +65,7 @@ func TestSmokeTokensReplacePassword(t *testing.T) {
 	reader.Write("signers/fin/check", nil).Want(http.StatusForbidden)
 	reader.List("token").Want(http.StatusForbidden)
 
-	operator.Patch("integrations/gl", e2etest.Fields{"password": nil}).Want(http.StatusOK)
+	operator.Patch("integrations/gl", e2etest.Fields{"password": nil, "replace_user": true}).Want(http.StatusOK)
 	operator.Read("status/gl").Want(http.StatusOK).Has(e2etest.Fields{"access": "token", "state": "ok"})
 	m.WithPolicy(e2etest.ApplicationPolicy).Read("creds/gl").Want(http.StatusBadRequest).HasMessage("token/gl")
 	reader.Read("token/gl").Want(http.StatusOK)

@@ -38,7 +38,7 @@ func TestEventsHaveCallerEntity(t *testing.T) {
 		{write, "directories/idm/rotate", nil, false},
 		{write, "signers/fin/rotate", nil, false},
 		{write, "policies/default", fields{"rotation_period": "30d"}, false},
-		{remove, "integrations/gl", nil, false},
+		{remove, "integrations/gl", fields{"force": true}, false},
 	} {
 		id := fmt.Sprint("entity-", i)
 		m.As(childToken(id), step.operation, step.path, step.fields)

@@ -115,7 +115,7 @@ func TestAuditHasResultAccountAndActorOfRotations(t *testing.T) {
 	m.RefusedAs(usererror.RotationFailed, write, "rotate/gl", nil)
 
 	history := m.Events()
-	m.Delete("integrations/gl")
+	m.ForceDelete("integrations/gl")
 
 	audit := auditEvents(m, nil)
 	for source, events := range map[string][]fields{"history": history[len(history)-2:], "audit": audit[len(audit)-3:]} {
@@ -143,7 +143,7 @@ func TestChangedRolesAreReportedOnce(t *testing.T) {
 	mounttest.AssertFields(t, "history", history[len(history)-1], fields{"kind": "roles", "roles_added": "[IT Security Manager]"})
 
 	m.AddSigner(nil)
-	m.Patch("integrations/gl", fields{"signer": "fin", "password": nil})
+	m.Patch("integrations/gl", fields{"signer": "fin", "password": nil, "replace_user": true})
 	mounttest.Must(t, m.Sim.Pod().RemoveRole(mounttest.User, "SEC"))
 	checks()
 	mounttest.AssertFields(t, "status", m.Read("status/gl")["roles_change"].(fields), fields{"removed": "[IT Security Manager]", "added": nil})

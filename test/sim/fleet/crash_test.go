@@ -44,7 +44,7 @@ func crashAtEachWriteOfRotation(t *testing.T) {
 				}
 
 				after = m.Read("creds/gl")
-				m.Ok(next, "integrations/gl", map[logical.Operation]fields{patch: {"owner": fmt.Sprint(n)}}[next])
+				m.Ok(next, "integrations/gl", map[logical.Operation]fields{patch: {"owner": fmt.Sprint(n)}, remove: {"force": true}}[next])
 				if next == remove {
 					m.Write(fields{"password": after["password"], "directory": directory})
 				}

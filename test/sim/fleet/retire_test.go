@@ -96,7 +96,8 @@ func TestReaderIsNamedByRoleAfterRestart(t *testing.T) {
 		m.Advance(time.Second)
 		m.Restart()
 
-		if answer := m.Patch("integrations/gl", fields{"password": nil}); !strings.Contains(fmt.Sprint(answer.Warnings), "approle-billing") {
+		answer := m.Patch("integrations/gl", fields{"password": nil, "replace_user": true})
+		if !strings.Contains(fmt.Sprint(answer.Warnings), "approle-billing") {
 			t.Errorf("the warnings do not name the reader: %q", answer.Warnings)
 		}
 	})

@@ -56,7 +56,8 @@ func newMigration(s *site) *migration {
 	s.add(pair, pair, 0, fields{"directory": "domain", "standby_username": standby, "standby_password": mounttest.Password})
 	s.add(scheduledByFusion, scheduledByFusion, 0, fields{"directory": "fusion"})
 	s.add(signed, tokensOnly, 0, fields{"signer": "fin"})
-	s.Patch("integrations/"+nameOf(tokensOnly), fields{"password": nil})
+	s.Read("token/" + nameOf(tokensOnly))
+	s.Put("retire/"+nameOf(tokensOnly), nil)
 
 	return &migration{site: s, readsTokens: map[int]bool{moved: true, tokensOnly: true}}
 }
@@ -274,5 +275,5 @@ func (m *migration) followForDirectory(name, text string) {
 			m.Patch("integrations/"+nameOf(n), fields{"directory": nil})
 		}
 	}
-	m.Delete("directories/" + name)
+	m.Ok(logical.DeleteOperation, "directories/"+name, fields{"force": strings.Contains(text, "force=true")})
 }

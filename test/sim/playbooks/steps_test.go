@@ -4,8 +4,10 @@ package playbooks_test
 
 import (
 	"maps"
+	"net/http"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/logical"
@@ -17,7 +19,7 @@ import (
 func (s *story) runPlaybook() {
 	data := oneOf(s, s.firstLogins(), s.Fields(s.firstLogins()), fields{"password": mounttest.Password})
 	data["verify_connection"] = oneOf(s, true, false, false)
-	confirmation := oneOf(s, "", "cas", "cas", "null", "replace_user")
+	confirmation := oneOf(s, "", "cas", "cas", "null")
 
 	healthy := s.healthy()
 	failedBefore := s.failedLogins()
@@ -27,8 +29,6 @@ func (s *story) runPlaybook() {
 			data["cas"] = s.Read(s.path())["credential_version"]
 		case "null":
 			data["cas"] = nil
-		case "replace_user":
-			data["replace_user"] = true
 		}
 
 		s.sendRoutine(logical.PatchOperation, s.path(), data)
@@ -213,7 +213,10 @@ func (s *story) rename() {
 		}
 	}
 
-	s.Delete(s.path())
+	// Applications still use the passwords, so this operator has copied them, and confirms if the engine asks for that.
+	if status, text := s.StatusOf(logical.DeleteOperation, s.path(), nil); status == http.StatusBadRequest && strings.Contains(text, "force=true") {
+		s.ForceDelete(s.path())
+	}
 	s.name = s.unique("gl")
 	s.create(data)
 	s.check()

@@ -37,6 +37,33 @@ type exchange struct {
 	Fields    []string          `json:"fields,omitempty"` // name:type, nested ones too
 }
 
+// confirmations maps the lines of the recording that are refused on purpose to the field that the changelog tells users to add.
+func confirmations() map[int]string {
+	fields := map[int]string{}
+	for _, line := range []int{93, 163, 504, 505, 506, 507, 512, 513, 514, 515, 540, 542, 544, 546, 548, 550, 552, 560} {
+		fields[line] = "replace_user"
+	}
+	for _, line := range []int{169, 316, 555, 558} {
+		fields[line] = "force"
+	}
+	return fields
+}
+
+// confirmed returns the request with the field set to true.
+func (e exchange) confirmed(t *testing.T, field string) exchange {
+	t.Helper()
+	data := map[string]any{}
+	if e.Data != nil {
+		must(t, json.Unmarshal(e.Data, &data))
+	}
+	data[field] = true
+
+	var err error
+	e.Data, err = json.Marshal(data)
+	must(t, err)
+	return e
+}
+
 func TestReleasedAnswersStillHold(t *testing.T) {
 	t.Parallel()
 	text, err := os.ReadFile(recording)
@@ -51,6 +78,12 @@ func TestReleasedAnswersStillHold(t *testing.T) {
 			send(exchange{Operation: logical.PatchOperation, Path: "integrations/gl", Data: json.RawMessage(`{"timeout":29}`)})
 		}
 		got := send(want)
+		if field, refused := confirmations()[i+1]; refused {
+			if got.Status != http.StatusBadRequest {
+				t.Errorf("line %d, %s %s %s: status = %d without %s, want 400", i+1, want.Operation, want.Path, want.Data, got.Status, field)
+			}
+			got = send(want.confirmed(t, field))
+		}
 		must(t, json.NewEncoder(&recorded).Encode(got))
 		if *record {
 			continue

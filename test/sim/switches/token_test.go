@@ -25,7 +25,7 @@ func addSigner(m *mounttest.Mount, more map[string]any) {
 func tokenOnly(m *mounttest.Mount) {
 	m.T.Helper()
 	addSigner(m, nil)
-	m.Patch("integrations/gl", map[string]any{"password": nil})
+	m.Patch("integrations/gl", map[string]any{"password": nil, "replace_user": true})
 }
 
 // assertSignerRefused checks the signer fin, which must fail with a message that contains each of places.
@@ -71,7 +71,7 @@ var tokenSwitches = map[string]switchCase{
 		m.CheckAndAssert("the password is refused",
 			map[string]any{"state": "rejected", "severity": "warning", "reason": "password_logins_ended", "held": false})
 		m.AssertLogins(1)
-		m.Patch("integrations/gl", map[string]any{"password": nil})
+		m.Patch("integrations/gl", map[string]any{"password": nil, "replace_user": true})
 		m.CheckAndAssert("without it", map[string]any{"state": "ok", "access": "token"})
 	}},
 	"BearerRefusalsCount": {
