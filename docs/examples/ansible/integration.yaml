@@ -6,6 +6,8 @@
 # Write login.yaml as follows, and encrypt it with ansible-vault. Without !unsafe, Ansible treats braces in the password as a
 # template, and may change the password or print it.
 #
+#     oracle_mount: oracle-financials
+#     oracle_integration: gl-prod
 #     oracle_url: https://abcd.fa.us2.oraclecloud.com
 #     oracle_username: API_GL
 #     oracle_password: !unsafe 'PASSWORD'
@@ -13,7 +15,7 @@
 # The playbook reads VAULT_ADDR and VAULT_TOKEN, and if they are set VAULT_NAMESPACE and VAULT_CACERT. The token needs the Vault policy
 # deploy/policies/operator.hcl. With --check, Ansible skips both writes, and so reports no change.
 
-- name: Manage the integration gl-prod
+- name: Manage an integration
   hosts: localhost
   gather_facts: false
   vars:
@@ -30,7 +32,7 @@
       timeout: 45
   module_defaults:
     ansible.builtin.uri:
-      url: "{{ lookup('env', 'VAULT_ADDR') | regex_replace('/$', '') }}/v1/oracle-financials/integrations/gl-prod"
+      url: "{{ lookup('env', 'VAULT_ADDR') | regex_replace('/$', '') }}/v1/{{ oracle_mount }}/integrations/{{ oracle_integration }}"
       headers:
         X-Vault-Token: "{{ lookup('env', 'VAULT_TOKEN') }}"
         X-Vault-Namespace: "{{ lookup('env', 'VAULT_NAMESPACE') }}"

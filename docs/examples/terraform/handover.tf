@@ -1,6 +1,7 @@
-# Stores a password in the engine without leaving it in a plan or a state. It needs the policy deploy/policies/operator.hcl.
+# Stores a password in the engine without leaving it in a plan or a state. It needs the policy deploy/policies/operator.hcl,
+# and the variables of main.tf. Add these to its command:
 #
-#     terraform apply -var hand_over=true -var username=API_GL -var password="$(cat password.txt)"
+#     -var hand_over=true -var username=API_GL -var password="$(cat password.txt)"
 #
 # An ephemeral vault_generic_endpoint writes at every run, even at terraform plan. Writing the same password again costs no
 # login. After a rotation the engine refuses the old password. So hand over once, then leave the variables out.
@@ -27,9 +28,9 @@ variable "ca_cert" {
   default = ""
 }
 
-ephemeral "vault_generic_endpoint" "gl_prod_password" {
+ephemeral "vault_generic_endpoint" "password" {
   count = var.hand_over ? 1 : 0
-  path  = "oracle-financials/integrations/gl-prod"
+  path  = "${var.mount}/integrations/${var.name}"
   data_json = jsonencode({
     server_url = var.server_url
     username   = var.username

@@ -1,6 +1,8 @@
 # Manages an integration's settings. The password is left out, so it never reaches the state file.
 # The token needs the Vault policy deploy/policies/operator.hcl.
 #
+#     terraform apply -var mount=oracle-financials -var name=gl-prod -var server_url=https://abcd.fa.us2.oraclecloud.com
+#
 # A field that you remove from this file keeps its value in the engine. So to end a schedule, write rotation_schedule = "".
 #
 # To avoid drift in vault_generic_endpoint:
@@ -11,13 +13,24 @@
 # - Give token_url as the token endpoint (https://DOMAIN/oauth2/v1/token), or the plan shows a change each time.
 # - Leave out username and standby_username of a pair, because a rotation exchanges them.
 
+# These have no defaults, so that a workspace for a test pod cannot write to production's integration by omission.
+variable "mount" {
+  type        = string
+  description = "The path of the engine's mount."
+}
+
+variable "name" {
+  type        = string
+  description = "The name of the integration and of its policy. Each pod needs its own."
+}
+
 variable "server_url" {
-  type    = string
-  default = "https://abcd.fa.us2.oraclecloud.com"
+  type        = string
+  description = "The address of the pod."
 }
 
 resource "vault_generic_endpoint" "policy" {
-  path                 = "oracle-financials/policies/two-months"
+  path                 = "${var.mount}/policies/${var.name}"
   ignore_absent_fields = true
   disable_delete       = true # the integration below keeps using the policy after a destroy
   data_json = jsonencode({
@@ -27,13 +40,13 @@ resource "vault_generic_endpoint" "policy" {
 }
 
 # Create the integration first, with vault write or handover.tf. Leave out the password, because rotations change it.
-resource "vault_generic_endpoint" "gl_prod" {
-  path                 = "oracle-financials/integrations/gl-prod"
+resource "vault_generic_endpoint" "integration" {
+  path                 = "${var.mount}/integrations/${var.name}"
   ignore_absent_fields = true
-  disable_delete       = true # a delete would destroy the only copy of the password
+  disable_delete       = true # a destroy leaves the integration and its password in Vault
   data_json = jsonencode({
     server_url = var.server_url
-    policy     = "two-months"
+    policy     = var.name
     modules    = ["GL", "AP"]
     timeout    = 45
   })
@@ -42,5 +55,5 @@ resource "vault_generic_endpoint" "gl_prod" {
 }
 
 output "state" {
-  value = vault_generic_endpoint.gl_prod.write_data["state"]
+  value = vault_generic_endpoint.integration.write_data["state"]
 }

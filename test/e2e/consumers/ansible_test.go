@@ -33,7 +33,8 @@ func TestAnsibleRunsThePlaybook(t *testing.T) {
 	token := m.Token(e2etest.OperatorPolicy, true)
 	play := func(passwordInYAML, want string) {
 		t.Helper()
-		login := fmt.Sprintf("oracle_url: %s\noracle_username: API_GL\noracle_password: %s\noracle_ca_cert: %q\n", pod.URL(), passwordInYAML, pod.CACertPEM())
+		login := fmt.Sprintf("oracle_mount: %s\noracle_integration: gl\n", m.Path) +
+			fmt.Sprintf("oracle_url: %s\noracle_username: API_GL\noracle_password: %s\noracle_ca_cert: %q\n", pod.URL(), passwordInYAML, pod.CACertPEM())
 		cmd := exec.CommandContext(t.Context(), binary, "-vvv", playbook, "--extra-vars", "@"+p.writeFile("login.yaml", login))
 		cmd.Env = []string{"HOME=" + p.dir, "PATH=" + os.Getenv("PATH"), "LC_ALL=C.UTF-8", "VAULT_ADDR=" + server.Address(), "VAULT_TOKEN=" + token}
 

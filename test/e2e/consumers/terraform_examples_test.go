@@ -104,13 +104,14 @@ func runExamples(t *testing.T, binary string) {
 	e2etest.MustDo(t, pod.Pod().AddUser(oraclesim.User{Name: "API_GL", Password: password}))
 	m.AddFusion(pod, "gl")
 	r := newTofu(m, server, binary, m.Token(e2etest.OperatorPolicy, false), "main.tf", "handover.tf")
-	where := []string{"-var", "server_url=" + pod.URL()}
+	r.wantPlan(1, "-var", "server_url="+pod.URL()) // the mount and the name have no defaults
+	where := []string{"-var", "mount=" + m.Path, "-var", "name=gl", "-var", "server_url=" + pod.URL()}
 	handover := append([]string{
 		"-var", "hand_over=true", "-var", "username=API_GL", "-var", "password=" + password, "-var", "ca_cert=" + string(pod.CACertPEM()),
 	}, where...)
 
 	r.want(0, append([]string{"apply", "-auto-approve", "-input=false"}, handover...)...)
-	m.Read("integrations/gl").Want(http.StatusOK).Has(e2etest.Fields{"policy": "two-months", "modules": []string{"GL", "AP"}, "timeout": 45})
+	m.Read("integrations/gl").Want(http.StatusOK).Has(e2etest.Fields{"policy": "gl", "modules": []string{"GL", "AP"}, "timeout": 45})
 	m.Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"password": password, "credential_version": 1})
 	if n := e2etest.Refusals(pod, "API_GL"); n != 0 {
 		t.Errorf("%d logins were refused", n)
@@ -129,6 +130,12 @@ func runExamples(t *testing.T, binary string) {
 		}
 	}
 
+	// A plan for a test pod, whose user has the same name, must not take the integration over.
+	testPod := e2etest.StartRotatingPod(t, oraclesim.Switches{})
+	e2etest.MustDo(t, testPod.Pod().AddUser(oraclesim.User{Name: "API_GL", Password: password}))
+	r.wantPlan(1, append(handover, "-var", "server_url="+testPod.URL(), "-var", "ca_cert="+string(testPod.CACertPEM()))...)
+	m.Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"server_url": pod.URL(), "password": password})
+
 	m.Patch("integrations/gl", e2etest.Fields{"directory": "gl"}).Want(http.StatusOK)
 	for n := range 2 {
 		m.Write("rotate/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"credential_version": n + 2, "rotation_phase": "idle"})
@@ -144,12 +151,12 @@ func runExamples(t *testing.T, binary string) {
 	reader.writeFile("uses.tf", `resource "terraform_data" "uses" {
   lifecycle {
     precondition {
-      condition     = sha256(ephemeral.vault_generic_secret.gl_prod.data["password"]) == "`+sum(served.Text("password"))+`"
+      condition     = sha256(ephemeral.vault_generic_secret.oracle.data["password"]) == "`+sum(served.Text("password"))+`"
       error_message = "another password was read"
     }
   }
 }`)
-	reader.want(0, "apply", "-auto-approve", "-input=false")
+	reader.want(0, "apply", "-auto-approve", "-input=false", "-var", "read_mount="+m.Path, "-var", "read_name=gl")
 	for _, found := range e2etest.Occurrences(e2etest.ReadAll(t, filepath.Join(reader.dir, "terraform.tfstate")), served.Text("password")) {
 		t.Errorf("the state holds a password that was read: %s", found)
 	}

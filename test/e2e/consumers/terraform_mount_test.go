@@ -54,6 +54,8 @@ func manageMount(t *testing.T, binary string) {
 
 	r := newTofu(m, server, binary, m.Client.Token(), "mount.tf")
 	r.writeFile("config.tf", `variable "server_url" { default = "`+pod.URL()+`" }
+variable "mount" { default = "oracle-financials" }
+variable "name" { default = "gl" }
 resource "vault_generic_endpoint" "config" {
   path                 = "oracle-financials/config"
   ignore_absent_fields = true
