@@ -12,11 +12,12 @@ type RetirementReadiness string
 
 // The levels of readiness, from the least ready for retirement to the most.
 const (
-	RetirementNeedsTokens RetirementReadiness = "needs_tokens"  // no token has accessed a module, or tokens fail
-	RetirementRead        RetirementReadiness = "recently_read" // an application has read the password within UsageWindow
-	RetirementTooEarly    RetirementReadiness = "too_early"     // reads have not been recorded for long enough to know of a monthly job
-	RetirementPossible    RetirementReadiness = "possible"
-	RetirementAdvised     RetirementReadiness = "advised" // retiring the password is advised instead of repairing it
+	RetirementNeedsTokens  RetirementReadiness = "needs_tokens"  // no token has accessed a module, or tokens fail
+	RetirementRead         RetirementReadiness = "recently_read" // an application has read the password within UsageWindow
+	RetirementTokensUnread RetirementReadiness = "tokens_unread" //nolint:gosec // a code: no token was read within UsageWindow
+	RetirementTooEarly     RetirementReadiness = "too_early"     // reads have not been recorded for long enough to know of a monthly job
+	RetirementPossible     RetirementReadiness = "possible"
+	RetirementAdvised      RetirementReadiness = "advised" // retiring the password is advised instead of repairing it
 )
 
 // RetirementReadiness decides whether to retire the stored password. It ignores that an integration is disabled, so that a
@@ -29,13 +30,14 @@ func (s Snapshot) RetirementReadiness(now time.Time) RetirementReadiness {
 		return RetirementNeedsTokens
 	case InUse(s.Usage.PasswordReadAt, now):
 		return RetirementRead
+	case !s.TokensInUse(now):
+		return RetirementTokensUnread
 	case UsageHistoryTooShort(s.Usage.RecordedSince, now):
 		return RetirementTooEarly
 	}
 
-	// Retirement is advised only if tokens were read, because applications that read nothing may have a copy of the password. It is not
-	// advised if applications follow rotations, because a rotation then repairs the password. The guard must also allow a token, because
-	// retire/ verifies one first.
+	// Retirement is not advised if applications follow rotations, because a rotation then repairs the password. The guard must also allow
+	// a token, because retire/ verifies one first.
 	denial := lockout.AllowToken(s.Ledger, now).Denial
 	mayTest := denial == lockout.Allowed || denial == lockout.DenyInFlight
 	if s.PasswordUnused(now) && !s.ApplicationsFollowRotations() && s.SupportsChangePasswordCmd() && mayTest {

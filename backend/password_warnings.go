@@ -79,7 +79,7 @@ func passwordStillReadWarnings(name string, readers []string) []string {
 		return nil
 	}
 	return []string{"the password has had readers in the last 35 days (" + usererror.SomeOf(readers) + "): " +
-		"let them use tokens instead, as in `vault read MOUNT/token/" + name + "`"}
+		"let them read token/" + name + " instead"}
 }
 
 // regenerateAdvice says how to replace the client secret of the named integration.

@@ -37,7 +37,7 @@ func pathRetire(r retireHandlers) *framework.Path {
 			"name": nameField("integration"),
 			"force": {
 				Type:        framework.TypeBool,
-				Description: "Remove a password even if it was read in the last 35 days, and repeat an invalidation (default false).",
+				Description: "Remove a password even if it was read in the last 35 days, or no token was, and repeat an invalidation (default false).",
 			},
 			"invalidate": {
 				Type: framework.TypeBool,
@@ -52,7 +52,7 @@ func pathRetire(r retireHandlers) *framework.Path {
 					"result": {
 						Type:        framework.TypeString,
 						Required:    true,
-						Description: "retired, would_retire, already_retired, or recently_read if the password was kept.",
+						Description: "retired, would_retire or already_retired; recently_read or tokens_unread if the password was kept.",
 					},
 					"invalidated": {Type: framework.TypeBool, Required: true, Description: "True if a login has proved that the old passwords were replaced."},
 					"users":       invalidationResultsSchema(),
@@ -60,9 +60,10 @@ func pathRetire(r retireHandlers) *framework.Path {
 		},
 		HelpSynopsis: synopsis,
 		HelpDescription: `
-The engine first verifies a token. A pair becomes a single account. This cannot be undone,
-except by writing a new password. An invalidation needs no token, and covers former standby
-accounts too. The request fails if an old password may still log in after it.
+The engine first verifies a token. It keeps the password unless applications have read tokens,
+and not the password, in the last 35 days. A pair becomes a single account. This cannot be
+undone, except by writing a new password. An invalidation needs no token, and covers former
+standby accounts too. The request fails if an old password may still log in after it.
 
     vault write oracle-financials/retire/gl-prod invalidate=true
 `,
@@ -115,7 +116,7 @@ func (r retireHandlers) retire(ctx context.Context, req request) (*logical.Respo
 		return nil, err
 	}
 
-	// An application that has read the password recently may still need it.
+	// An application that has read the password recently may still need it. If none has read a token either, they may all have a copy.
 	readers := r.cache.RecentReaders(req.name, now)
 	warnings := passwordStillReadWarnings(req.name, readers)
 	if hasPassword && account.UsageHistoryTooShort(cached.ReadsRecordedSince, now) {
@@ -125,6 +126,9 @@ func (r retireHandlers) retire(ctx context.Context, req request) (*logical.Respo
 		warnings = append(warnings, "the password is kept for its readers: once they all use tokens, "+
 			"repeat this command with force=true, or the agent's with --force")
 		return r.answer(req, "recently_read", nil, warnings), nil
+	}
+	if snapshot, _ := r.cache.Snapshot(req.name); hasPassword && !snapshot.TokensInUse(now) && !force {
+		return r.answer(req, "tokens_unread", nil, append(warnings, tokensUnreadWarning(req.name))), nil
 	}
 
 	// In a dry run, removePasswords only checks the write.
@@ -228,6 +232,13 @@ func (r retireHandlers) answer(req request, result string, resets []account.Pass
 		}
 	}
 	return &logical.Response{Warnings: warnings, Data: data}
+}
+
+// tokensUnreadWarning explains the result tokens_unread. It offers no command that reads a token, because the engine would take a person's
+// read for that of an application.
+func tokensUnreadWarning(name string) string {
+	return "the password is kept, because no token was read in the last 35 days, so applications may still send their own copy: " +
+		"let them read token/" + name + "; if none needs the password, repeat this command with force=true, or the agent's with --force"
 }
 
 // passwordStillValidWarning returns the warning that Oracle may still accept a password that was removed from Vault.

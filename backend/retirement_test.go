@@ -51,7 +51,7 @@ func TestReminderRetiresNoPasswordBefore35RecordedDays(t *testing.T) {
 			{func() { m.Read("token/gl") }, account.RetirementTooEarly, estate.StepWait, false},
 			{func() { m.Advance(time.Hour) }, account.RetirementAdvised, estate.StepRemove, true},
 			{func() { m.Read("creds/gl") }, account.RetirementRead, estate.StepReaders, false},
-			{func() { m.Advance(account.UsageWindow) }, account.RetirementPossible, estate.StepRemove, false}, // no token was read either
+			{func() { m.Advance(account.UsageWindow) }, account.RetirementTokensUnread, estate.StepMove, false},
 		} {
 			revision := m.Read("report")["revision"]
 

@@ -45,7 +45,7 @@ func statusSchema() map[string]*framework.FieldSchema {
 		"password_unused": boolField("True if applications have read tokens in the last 35 days, but not the stored password. " +
 			"Absent otherwise, as for a password that is still needed."),
 		"password_retirement": textField("With a password and a signer, whether the password can be retired: needs_tokens, recently_read, " +
-			"too_early (reads were recorded for less than 35 days), possible, or advised (in place of any repair)."),
+			"tokens_unread, too_early (reads were recorded for less than 35 days), possible, or advised (in place of any repair)."),
 		"password_logins_may_have_ended": boolField("True if Oracle rejects a user without a signer, password_end_date is at most 30 days " +
 			"away or has passed, and nothing points to another cause. Absent otherwise."),
 		"refused_logins": int64Field("Failed logins of the engine in a row since the last successful one. About five are assumed to lock the account."),

@@ -49,6 +49,7 @@ func TestPasswordMovesToTokensOnSlowPod(t *testing.T) {
 			m.Patch("integrations/gl", map[string]any{"signer": "fin"})
 			m.Advance(2 * time.Hour) // scheduled checks test both
 			assertAllModulesWork(m, "with both", m.Read("status/gl")["token"].(map[string]any))
+			m.Read("token/gl")
 			m.Put("retire/gl", nil)
 		},
 	}
@@ -189,7 +190,7 @@ func TestRequestedCheckOfBothLeavesSlowTokenToRetry(t *testing.T) {
 				if success, _ := time.Parse(time.RFC3339, fmt.Sprint(token["last_success_time"])); time.Since(success) > 3*time.Minute {
 					t.Errorf("the token last worked at %v, want a success in the last three minutes", success)
 				}
-				m.Put("retire/gl", nil)
+				m.Put("retire/gl", map[string]any{"force": true})
 			})
 		})
 	}

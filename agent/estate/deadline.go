@@ -12,9 +12,13 @@ import (
 // DeadlineWarningPeriod is how long before password_end_date people are warned of it. The Prometheus rules use the same value.
 const DeadlineWarningPeriod = 60 * account.Day
 
+// DateLayout formats the deadline, and the dates that people compare with it.
+const DateLayout = "2 January 2006"
+
 // A PasswordLoginDeadline is a date on which Oracle may end password logins.
 type PasswordLoginDeadline struct {
-	End time.Time
+	End    time.Time
+	Mounts []string // the paths of the mounts that have this date
 	// NeedsPasswordCount is the number of integrations with this deadline that still need a password. The notification about the deadline
 	// counts the same way.
 	NeedsPasswordCount int
@@ -23,6 +27,7 @@ type PasswordLoginDeadline struct {
 // Deadlines returns a deadline for each date that the mounts have, the earliest first.
 func Deadlines(mounts []Mount) []PasswordLoginDeadline {
 	needed := map[time.Time]int{}
+	paths := map[time.Time][]string{}
 	for _, m := range mounts {
 		if m.PasswordLoginDeadline == nil {
 			continue
@@ -34,12 +39,15 @@ func Deadlines(mounts []Mount) []PasswordLoginDeadline {
 				n++
 			}
 		}
-		needed[m.PasswordLoginDeadline.UTC()] += n
+
+		end := m.PasswordLoginDeadline.UTC()
+		needed[end] += n
+		paths[end] = append(paths[end], m.Path)
 	}
 
 	var deadlines []PasswordLoginDeadline
 	for _, end := range slices.SortedFunc(maps.Keys(needed), time.Time.Compare) {
-		deadlines = append(deadlines, PasswordLoginDeadline{End: end, NeedsPasswordCount: needed[end]})
+		deadlines = append(deadlines, PasswordLoginDeadline{End: end, Mounts: paths[end], NeedsPasswordCount: needed[end]})
 	}
 	return deadlines
 }
@@ -51,7 +59,7 @@ func (d PasswordLoginDeadline) Urgent(now time.Time) bool {
 
 // CountdownText returns the date and the days until then.
 func (d PasswordLoginDeadline) CountdownText(now time.Time) string {
-	date := d.End.Format("2 January 2006")
+	date := d.End.Format(DateLayout)
 	switch days := account.DaysUntil(d.End, now); {
 	case !now.Before(d.End):
 		return "The reported deadline for password logins passed on " + date + "."

@@ -51,6 +51,12 @@ func TestEngineReportIsParsedAtEachMigrationStep(t *testing.T) {
 
 	m.Patch("integrations/gl", map[string]any{"signer": "fin"})
 	_, step = report()
+	if step != estate.StepMove {
+		t.Errorf("with a token that nobody reads, the step is %s, want %s", step, estate.StepMove)
+	}
+
+	m.Read("token/gl")
+	_, step = report()
 	if step != estate.StepWait {
 		t.Errorf("with a token, and nobody who reads the password: %s", step)
 	}

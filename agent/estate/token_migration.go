@@ -53,6 +53,16 @@ func (u PasswordUsage) HistoryTooShort(now time.Time) bool {
 	return since == nil || account.UsageHistoryTooShort(*since, now)
 }
 
+// WaitEndsAt returns when the password will have gone unread for account.UsageWindow, if nobody reads it again. It returns zero if no
+// reads are recorded yet.
+func (u PasswordUsage) WaitEndsAt() time.Time {
+	since := cmp.Or(u.LastRead, u.ReadsTrackedSince)
+	if since == nil {
+		return time.Time{}
+	}
+	return since.Add(account.UsageWindow)
+}
+
 // AppsMayNeedPassword reports whether applications may depend on the integration's password. One that is not read from Vault may have copies,
 // so it counts as needed until applications read tokens.
 func (s Status) AppsMayNeedPassword() bool {
@@ -78,20 +88,21 @@ type MigrationStep string
 
 // The steps, in their order.
 const (
-	StepUnknown MigrationStep = ""        // the engine is too old to support tokens
-	StepEnable  MigrationStep = "enable"  // the integration is disabled in Vault
-	StepSigner  MigrationStep = "signer"  // the integration needs a signer or a client secret
-	StepToken   MigrationStep = "token"   // the integration's token does not work
-	StepVerify  MigrationStep = "verify"  // no check has tested the token yet, or the pod is unreachable
-	StepReaders MigrationStep = "readers" // the token works, but clients still read the password
-	StepWait    MigrationStep = "wait"    // no password read is known, but reads have been tracked for less than account.UsageWindow
-	StepRemove  MigrationStep = "remove"  // the password is no longer read and can be removed
-	StepDone    MigrationStep = "done"    // the token works, and no password is stored
+	StepUnknown MigrationStep = ""              // the engine is too old to support tokens
+	StepEnable  MigrationStep = "enable"        // the integration is disabled in Vault
+	StepSigner  MigrationStep = "signer"        // the integration needs a signer or a client secret
+	StepToken   MigrationStep = "token"         // the integration's token does not work
+	StepVerify  MigrationStep = "verify"        // no check has tested the token yet, or the pod is unreachable
+	StepReaders MigrationStep = "readers"       // the token works, but clients still read the password
+	StepMove    MigrationStep = "tokens_unread" // the token works, but nobody reads it, so the application may have a copy of the password
+	StepWait    MigrationStep = "wait"          // no password read is known, but reads have been tracked for less than account.UsageWindow
+	StepRemove  MigrationStep = "remove"        // the password is no longer read and can be removed
+	StepDone    MigrationStep = "done"          // the token works, and no password is stored
 )
 
 // MigrationSteps lists every step.
 func MigrationSteps() []MigrationStep {
-	return []MigrationStep{StepUnknown, StepEnable, StepSigner, StepToken, StepVerify, StepReaders, StepWait, StepRemove, StepDone}
+	return []MigrationStep{StepUnknown, StepEnable, StepSigner, StepToken, StepVerify, StepReaders, StepMove, StepWait, StepRemove, StepDone}
 }
 
 // NextMigrationStep returns the next step in the integration's migration to tokens.
@@ -114,6 +125,8 @@ func (s Status) NextMigrationStep(now time.Time) MigrationStep {
 	switch s.retirement(now) {
 	case account.RetirementRead:
 		return StepReaders
+	case account.RetirementTokensUnread:
+		return StepMove
 	case account.RetirementTooEarly:
 		return StepWait
 	case account.RetirementPossible, account.RetirementAdvised:

@@ -70,6 +70,10 @@ func TestNextStep(t *testing.T) {
 			estate.Status{Access: account.AccessBoth, Token: works, Usage: read(account.UsageWindow), Retirement: account.RetirementTooEarly},
 			estate.StepWait,
 		},
+		"no application reads tokens": {
+			estate.Status{Access: account.AccessBoth, Token: works, Usage: read(account.UsageWindow), Retirement: account.RetirementTokensUnread},
+			estate.StepMove,
+		},
 		"the engine has seen no module open": {
 			estate.Status{Access: account.AccessBoth, Token: works, Usage: read(account.UsageWindow), Retirement: account.RetirementNeedsTokens},
 			estate.StepVerify,

@@ -42,6 +42,8 @@ func Retire(e *engine.Client, o RetireOptions) Action {
 		case response.Result == "recently_read":
 			return notRetired(Resultf(Skipped, "the password was read in the last 35 days: move its readers to tokens and wait, or use --force")).
 				withWarnings(warnings...)
+		case response.Result == "tokens_unread":
+			return notRetired(Resultf(Skipped, "no application has read a token in the last 35 days")).withWarnings(warnings...)
 		case response.Result == "already_retired", s.Access == account.AccessToken:
 			// The engine also answers "retired" if it only invalidated a password that was removed earlier, so test Access too.
 			result = Resultf(Unchanged, "has no password")

@@ -1,6 +1,7 @@
 package page
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -73,15 +74,19 @@ func displayedMigrationSteps() []estate.MigrationStep {
 
 // impliesWorkingToken reports whether an integration reaches the step only after its token has worked.
 func impliesWorkingToken(step estate.MigrationStep) bool {
-	return step == estate.StepReaders || step == estate.StepWait || step == estate.StepRemove || step == estate.StepDone
+	return slices.Contains([]estate.MigrationStep{estate.StepReaders, estate.StepMove, estate.StepWait, estate.StepRemove, estate.StepDone}, step)
 }
 
-// nextMigrationStep returns the next step of the move to tokens. If that step implies a working token, but applications may be unable to log in, it
-// returns stepRepair instead. The exception is that Oracle has ended password logins, because moving to tokens is the repair for that.
+// nextMigrationStep returns the next step of the move to tokens, or stepRepair if a problem must be repaired before that step. The end of
+// password logins is no such problem, because moving to tokens is its repair.
 func nextMigrationStep(r statusWithMount, now time.Time) estate.MigrationStep {
 	step := r.NextMigrationStep(now)
 	failing := r.Critical() || (needsAttention(r) && !loginWorks(r))
-	if impliesWorkingToken(step) && failing && r.Reason != account.ReasonPasswordLoginsEnded {
+	switch {
+	case !failing, r.Reason == account.ReasonPasswordLoginsEnded, r.PasswordLoginsMaybeEnded:
+	case impliesWorkingToken(step):
+		return stepRepair
+	case step == estate.StepSigner && !loginWorks(r) && !affectsOnlyPassword(r.Reason): // the write of a signer would test a token, and fail
 		return stepRepair
 	}
 	return step

@@ -13,13 +13,21 @@ type passwordLoginsEndNotice struct {
 	Text                string
 	Headline            string // the page's heading, if nothing else is wrong
 	Tone                tone
-	NeededPasswordCount int // the number of integrations that have this deadline and still need a password
+	NeededPasswordCount int    // the number of integrations that have this deadline and still need a password
+	NeededPasswordsLink string // a link to the list of those integrations
 }
 
 // deadlinesOf returns a deadline for each date that the mounts have, the earliest first.
-func deadlinesOf(mounts []estate.Mount, now time.Time) (deadlines []passwordLoginsEndNotice) {
+func deadlinesOf(mounts []estate.Mount, q query, now time.Time) (deadlines []passwordLoginsEndNotice) {
 	for _, each := range estate.Deadlines(mounts) {
-		deadlines = append(deadlines, deadlineOf(each, now))
+		needed := query{MigrationStep: stepPasswordNeeded, Size: q.Size, Refresh: q.Refresh}
+		if len(mounts) > 1 && len(each.Mounts) == 1 {
+			needed.Mount = each.Mounts[0]
+		}
+
+		notice := deadlineOf(each, now)
+		notice.NeededPasswordsLink = needed.listLink()
+		deadlines = append(deadlines, notice)
 	}
 	return deadlines
 }

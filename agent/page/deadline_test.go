@@ -87,3 +87,25 @@ func TestDeadlinesCountThePasswordsThatAreNeeded(t *testing.T) {
 		t.Errorf("the figures are %q", got)
 	}
 }
+
+func TestDeadlineLinksToThePasswordsThatItCounts(t *testing.T) {
+	signed := pagetest.Signed("both")
+	near := pagetest.MountWith(t, "m", fields{"password_end_time": pagetest.In(20 * day24)},
+		withPassword("plain"),
+		pagetest.OK("copied").With(signed).With(fields{"password_retirement": "tokens_unread"}),
+		pagetest.OK("moved").With(signed).With(fields{"password_retirement": "too_early", "password_unused": true}),
+	)
+	f := fixtureOf(near, pagetest.MountWith(t, "later", fields{"password_end_time": pagetest.In(200 * day24)}, withPassword("other")))
+	notice := byClass(f.page(t, "/"), "notice")[0]
+
+	link, _, _ := strings.Cut(attr(elements(notice, "a")[0], "href"), "#")
+	var listed []string
+	for _, row := range elements(byClass(f.page(t, "/"+link), "onward")[0], "tr")[1:] {
+		listed = append(listed, text(elements(row, "a")[0]))
+	}
+
+	wantText(t, notice, "2 integrations")
+	if want := []string{"copied", "plain"}; !slices.Equal(listed, want) {
+		t.Errorf("the link lists %q, want %q", listed, want)
+	}
+}

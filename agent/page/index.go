@@ -95,7 +95,7 @@ func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 		Mounts:                   mountLines(s, now),
 		Now:                      momentAt(now, now),
 		Notifications:            notificationsOf(s.Notifications, now),
-		Deadlines:                deadlinesOf(s.Mounts, now),
+		Deadlines:                deadlinesOf(s.Mounts, q, now),
 		UnfinishedMigrationsLink: query{MigrationStep: stepUnfinished, Size: q.Size, Refresh: q.Refresh}.listLink(),
 	}
 	for _, m := range v.Mounts {

@@ -227,6 +227,7 @@ func stepOptions(all []statusWithMount, q query) []option {
 	options := []option{
 		{Label: "any", Chosen: q.MigrationStep == ""},
 		{Value: stepUnfinished, Label: "not finished", Chosen: q.MigrationStep == stepUnfinished},
+		{Value: stepPasswordNeeded, Label: "password still needed", Chosen: q.MigrationStep == stepPasswordNeeded},
 	}
 	for _, s := range displayedMigrationSteps() {
 		if s != estate.StepUnknown {

@@ -49,8 +49,11 @@ func sortColumns() []sortColumn {
 // severityAttention is the filter value that selects all integrations that need attention.
 const severityAttention = "hand"
 
-// stepUnfinished is the filter value that selects all integrations whose migration to tokens is not finished.
-const stepUnfinished = "open"
+// The values of the step filter that select several steps.
+const (
+	stepUnfinished     = "open"   // the migration to tokens is not finished
+	stepPasswordNeeded = "needed" // applications may need the password
+)
 
 const (
 	defaultSize    = 50
@@ -66,7 +69,7 @@ type query struct {
 	State         string
 	Severity      string // an account.Severity or severityAttention
 	Mount         string
-	MigrationStep string // an estate.MigrationStep or stepUnfinished; if set, the list shows migration steps
+	MigrationStep string // an estate.MigrationStep, stepUnfinished or stepPasswordNeeded; if set, the list shows migration steps
 	Sort          sortColumn
 	Descending    bool
 	Page          int // starts at 1
@@ -90,7 +93,8 @@ func readQuery(values url.Values) query {
 		q.Severity = severity
 	}
 
-	if step := values.Get(keyStep); step == stepUnfinished || slices.Contains(displayedMigrationSteps(), estate.MigrationStep(step)) {
+	step := values.Get(keyStep)
+	if step == stepUnfinished || step == stepPasswordNeeded || slices.Contains(displayedMigrationSteps(), estate.MigrationStep(step)) {
 		q.MigrationStep = step
 	}
 

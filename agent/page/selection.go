@@ -158,9 +158,13 @@ func (m statusWithMount) hasKeyword(word string) bool {
 }
 
 func (q query) matchesMigrationStep(r statusWithMount, now time.Time) bool {
-	if q.MigrationStep == "" {
+	switch q.MigrationStep {
+	case "":
 		return true
+	case stepPasswordNeeded:
+		return r.AppsMayNeedPassword()
 	}
+
 	step := nextMigrationStep(r, now)
 	return string(step) == q.MigrationStep || (q.MigrationStep == stepUnfinished && step != estate.StepDone && step != estate.StepUnknown)
 }

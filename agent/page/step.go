@@ -71,6 +71,8 @@ func stepLabel(s estate.MigrationStep) string {
 		return "Disabled"
 	case estate.StepReaders:
 		return "Password recently read"
+	case estate.StepMove:
+		return "Move the application to tokens"
 	case estate.StepWait:
 		return "Wait 35 days"
 	case estate.StepRemove:
@@ -89,7 +91,8 @@ func stepTone(s estate.MigrationStep) tone {
 		return toneWarning
 	case estate.StepDone:
 		return toneOK
-	case estate.StepEnable, estate.StepSigner, estate.StepVerify, estate.StepReaders, estate.StepWait, estate.StepRemove, estate.StepUnknown:
+	case estate.StepEnable, estate.StepSigner, estate.StepVerify, estate.StepReaders, estate.StepMove, estate.StepWait, estate.StepRemove,
+		estate.StepUnknown:
 	}
 	return toneQuiet
 }

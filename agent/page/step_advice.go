@@ -33,6 +33,7 @@ func instruct(message string, action command, g docsSection) migrationInstructio
 // instructionFor returns what to do at a step.
 func instructionFor(r statusWithMount, step estate.MigrationStep) migrationInstruction {
 	tokenRepairs := docsSection{"docs/runbook/tokens.md", "A user gets no working token"}
+	applications := tokenGuide("5. Applications read token/")
 	retirement := tokenGuide("6. Retire the password")
 
 	switch step {
@@ -49,13 +50,13 @@ func instructionFor(r statusWithMount, step estate.MigrationStep) migrationInstr
 	case estate.StepVerify:
 		return instruct(r.Token.Message, command{Line: cmp.Or(r.Token.RepairCommand, r.commandBuilder().Write("check/"+r.Name))}, tokenRepairs)
 	case estate.StepReaders:
-		return instruct("The token works, but the password was read in the last 35 days. This step ends 35 days after the last read, "+
-			"or when you retire the password as the guide says. A proxy changes to tokens by itself. "+
-			"Give every other client the Vault policy application-token.hcl for this integration, and let it read the token with that policy:",
-			command{Line: r.commandBuilder().Read("token/" + r.Name)}, tokenGuide("5. Applications read token/"))
+		return instruct("The token works, but the password was read in the last 35 days. "+moveApplicationAdvice(r)+waitEndText(r), command{}, applications)
+	case estate.StepMove:
+		return instruct("The token works, but no application has read one in the last 35 days, so it probably sends its own copy of the password. "+
+			moveApplicationAdvice(r), command{}, applications)
 	case estate.StepWait:
-		return instruct("The token works, and no read of the password is known, but a monthly job may still need it. "+
-			"After 35 days without a read, this step has the command that removes it.", command{}, retirement)
+		return instruct("The token works and is read. No read of the password is known, but a monthly job may still need it."+waitEndText(r),
+			command{}, retirement)
 	case estate.StepRemove:
 		return instruct(passwordRemovalAdvice(r), retireCommand(r), retirement)
 	case estate.StepDone:
@@ -64,6 +65,28 @@ func instructionFor(r statusWithMount, step estate.MigrationStep) migrationInstr
 	}
 
 	return instruct("The engine of this mount is too old to support tokens.", command{}, docsSection{"docs/upgrade.md", "Upgrade the engine"})
+}
+
+// moveApplicationAdvice says how an application changes to tokens. It has no command, because the engine would take the read by a person
+// for that of an application, and then let the password be retired.
+func moveApplicationAdvice(r statusWithMount) string {
+	return "Give each application the Vault policy application-token.hcl for this integration, and let it read " +
+		r.commandBuilder().Path("token/"+r.Name) + ". A proxy changes to tokens by itself."
+}
+
+// waitEndText returns the sentences that say when the password can be retired, and what to do if that is after the deadline.
+func waitEndText(r statusWithMount) string {
+	end := r.Usage.WaitEndsAt()
+	if end.IsZero() {
+		return ""
+	}
+
+	text := " Unless the password is read before then, the wait ends on " + end.UTC().Format(estate.DateLayout) + "."
+	if deadline := r.mount.PasswordLoginDeadline; deadline != nil && deadline.Before(end) {
+		text += " That is after the reported deadline of " + deadline.UTC().Format(estate.DateLayout) + ", so find every job that still " +
+			"uses the password now, and move it. When none is left, you can retire the password sooner with force=true."
+	}
+	return text
 }
 
 // signerMigrationInstruction returns the instruction for giving a signer to an integration that has none.
@@ -113,7 +136,7 @@ func secretMigrationInstruction(r statusWithMount) migrationInstruction {
 	fields = append(fields, `client_id="$ID"`, "client_secret=@secret.txt", `token_url="$DOMAIN"`, `scope="$SCOPE"`, "dry_run=true")
 
 	return instruct("Get an application and its secret from the identity domain's administrator, and enter them in the connector. "+
-		"If you stored them as another integration, remove this one when nothing uses its user. "+
+		"If you stored them as another integration, delete this one when nothing uses its user, with force=true if it was rotated. "+
 		"Otherwise replace the password, which its readers then lose. Set the guide's variables, and run this dry run, which names the readers. "+
 		"When none needs the password, repeat it without dry_run:",
 		command{Line: r.commandBuilder().Patch("integrations/"+r.Name, fields...), IsSecondary: true},
@@ -122,12 +145,8 @@ func secretMigrationInstruction(r statusWithMount) migrationInstruction {
 
 // passwordRemovalAdvice returns the advice for a password that is no longer read.
 func passwordRemovalAdvice(r statusWithMount) string {
-	needer := "a quarterly or yearly job needs it"
-	if r.AppsMayNeedPassword() { // applications read no tokens either, so they may use a copy of the password
-		needer = "an application keeps a copy, or a quarterly or yearly job needs it"
-	}
-
-	text := "The token works, and the password has not been read for 35 days. Unless " + needer + ", remove it"
+	text := "The token works and is read, and the password has not been read for 35 days. " +
+		"Unless an application keeps a copy, or a quarterly or yearly job needs it, remove it"
 	if r.Standby != nil {
 		text = "Removing the passwords ends the pair, and keeps the user " + r.Username + ". " + text
 	}

@@ -6,9 +6,11 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"golang.org/x/net/html"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/page/pagetest"
 )
@@ -99,6 +101,52 @@ func TestEveryStepNamesASectionOfTheManual(t *testing.T) {
 		manual, err := os.ReadFile(filepath.Join("..", "..", each.Guide.Page))
 		if err != nil || !strings.Contains(strings.ReplaceAll(string(manual), "`", ""), "\n## "+each.Guide.Section+"\n") {
 			t.Errorf("%q names the guide %+v (%v), want a section of the manual", each.Message, each.Guide, err)
+		}
+	}
+}
+
+// A person's read of a token would look like an application's, and let the password be retired.
+func TestMovingTheApplicationHasNoCommand(t *testing.T) {
+	signed := pagetest.OK("gl").With(pagetest.Signed("both")).With(fields{"directory": "d"})
+	unread := nextStep(t, nil, signed.With(fields{"password_retirement": "tokens_unread"}))
+
+	wantText(t, unread, "Move the application to tokens", "m/token/gl")
+	wantAbsent(t, unread, "vault ", "retire/")
+	wantAbsent(t, nextStep(t, nil, signed.With(pagetest.ReadBy("job"))), "vault ")
+}
+
+func TestWaitNamesItsEndAndTheDeadline(t *testing.T) {
+	signed := pagetest.OK("gl").With(pagetest.Signed("both"))
+	waiting := signed.With(fields{"password_retirement": "too_early", "usage": fields{"password_reads_since": pagetest.In(-day24)}})
+	step := func(status fields, deadline time.Duration) *html.Node {
+		mount := pagetest.MountWith(t, "m", fields{"password_end_time": pagetest.In(deadline)}, status)
+		return byClass(fixtureOf(mount).page(t, "/integrations/m/gl"), "onward")[0]
+	}
+
+	wantText(t, step(waiting, 20*day24), "27 December 2026", "13 December 2026", "force=true")
+	wantText(t, step(signed.With(pagetest.ReadBy("job")), 20*day24), "28 December 2026", "13 December 2026", "force=true")
+	wantText(t, step(waiting, 60*day24), "27 December 2026")
+	wantAbsent(t, step(waiting, 60*day24), "force=true")
+}
+
+func TestSignerIsOfferedOnlyIfItsTokenCanWork(t *testing.T) {
+	for name, test := range map[string]struct {
+		problem fields
+		offered bool
+	}{
+		"locked":                     {pagetest.Locked(), false},
+		"rejected":                   {pagetest.Because(account.ReasonLoginRefused), false},
+		"unreachable":                {pagetest.Because(account.ReasonTimeout), false},
+		"expired":                    {pagetest.Because(account.ReasonExpired), true},
+		"rejected near the deadline": {pagetest.Because(account.ReasonLoginRefused).With(fields{"password_logins_may_have_ended": true}), true},
+	} {
+		step := text(nextStep(t, []fields{pagetest.Signer("fin")}, withPassword("gl").With(test.problem)))
+
+		if got := strings.Contains(step, "signer=fin"); got != test.offered {
+			t.Errorf("%s: the step offers the signer: %t, want %t", name, got, test.offered)
+		}
+		if got := strings.Contains(step, "Repair first"); got == test.offered {
+			t.Errorf("%s: the step asks for a repair: %t, want %t", name, got, !test.offered)
 		}
 	}
 }

@@ -81,8 +81,7 @@ func migrationOf(next passwordLoginsEndNotice, all []statusWithMount, q query, n
 		total++
 		step := nextMigrationStep(r, now)
 		counts[step]++
-		// An integration reaches stepRepair only after its token has worked, so the token still counts as working if the problem
-		// affects only the password.
+		// A problem that affects only the password leads to stepRepair only after the token has worked, so that still counts as working.
 		onlyPasswordNeedsRepair := step == stepRepair && affectsOnlyPassword(r.Reason)
 		if impliesWorkingToken(step) || onlyPasswordNeedsRepair {
 			withToken++
@@ -156,6 +155,7 @@ func stepLines(counts map[estate.MigrationStep]int, q query) []migrationStepLine
 		estate.StepSigner:  "These integrations need a signer, or a client secret if a connector cannot read Vault.",
 		estate.StepToken:   "The identity domain issues no token, or the pod rejects it.",
 		estate.StepReaders: "The token works, but the password was read in the last 35 days.",
+		estate.StepMove:    "The token works, but no application has read one in the last 35 days.",
 		estate.StepWait:    "The token works, but reads of the password have been counted for less than 35 days.",
 		estate.StepRemove:  "The token works, and nobody has read the password for 35 days.",
 		estate.StepDone:    "The token works, and Vault stores no password.",

@@ -47,7 +47,7 @@ func TestEachIntegrationShowsNextStep(t *testing.T) {
 		"b-token": {
 			"Token does not work", "The identity domain gives no token.", "vault write -f oracle-financials/check/b-token", "Ask its administrator.",
 		},
-		"c-readers": {"Password recently read", "vault read oracle-financials/token/c-readers"},
+		"c-readers": {"Password recently read", "let it read oracle-financials/token/c-readers"},
 		"d-wait":    {"Wait 35 days"},
 		"e-remove":  {"Remove the password", `vault write -f oracle-financials/retire/e-remove`},
 	} {
@@ -77,7 +77,7 @@ func TestPasswordReadersAreNamed(t *testing.T) {
 	}
 
 	one := text(byClass(moving(t).page(t, "/integrations/oracle-financials/c-readers"), "onward")[0])
-	for _, part := range []string{"Password recently read", "password or token", "cron", "7d2f1c9e", "vault read oracle-financials/token/c-readers"} {
+	for _, part := range []string{"Password recently read", "password or token", "cron", "7d2f1c9e", "let it read oracle-financials/token/c-readers"} {
 		if !strings.Contains(one, part) {
 			t.Errorf("its own page says %q, without %q", one, part)
 		}

@@ -15,8 +15,9 @@ func retireCommand(s *settings) *cobra.Command {
 		Use:   "retire [NAME...]",
 		Short: "Remove the passwords of integrations whose tokens work",
 		Long: `Removes each integration's password from Vault for good, so that applications can use only tokens.
-The standby account of a pair is removed too. The command skips an integration whose password was
-read in the last 35 days, unless you add --force.
+The standby account of a pair is removed too. The command skips an integration unless its
+applications have read tokens, and not the password, in the last 35 days. If you know that nothing
+needs such a password, name its integration and add --force.
 
 Oracle still accepts a password that was only removed from Vault. With --invalidate, the engine also
 sets a password in Oracle that nobody knows, and verifies the change with one login. It does the
@@ -37,7 +38,7 @@ then need not work. To invalidate a password a second time, add --force.` + oper
 
 	s.selectionFlags(cmd, &selection)
 	s.confirmFlags(cmd)
-	cmd.Flags().BoolVar(&options.Force, "force", false, "also remove passwords that were read in the last 35 days, and repeat an invalidation")
+	cmd.Flags().BoolVar(&options.Force, "force", false, "also remove passwords that applications may still need, and repeat an invalidation")
 	cmd.Flags().BoolVar(&options.Invalidate, "invalidate", false, "also set passwords in Oracle that nobody knows")
 	return cmd
 }

@@ -197,10 +197,13 @@ func (w *world) logInBystander() {
 	w.write("integrations/bystander", fields{"server_url": w.URL, "ca_cert": w.CACert, "username": user, "password": firstPassword})
 }
 
-// stopReading waits until retire no longer skips a password because it was read recently.
+// stopReading lets the applications read tokens instead of the password, until retire no longer skips it.
 func stopReading(w *world, it *integration) {
 	if len(it.served) > 0 && w.Pass != nil {
 		w.Pass(35 * day)
+	}
+	for _, each := range w.integrations { // the wait has outlasted the reads of the others
+		w.readServed(each, "token/")
 	}
 }
 

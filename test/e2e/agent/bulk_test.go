@@ -269,6 +269,8 @@ func TestBulkRetireSparesPasswordsInUse(t *testing.T) {
 	pair := f.AddRotating(f.pod, "pair", e2etest.AsPair)
 	f.run("set pair signer=fin", 0, "pair=done")
 	inUse := f.served("gl")
+	f.runIdle("retire pair --invalidate --yes", 2, "pair=skipped") // its application may have a copy
+	f.Read("token/pair").Want(http.StatusOK)
 	f.runIdle("retire --all --invalidate --dry-run", 1, "gl=skipped pair=planned plain=failed")
 	f.run("retire --signer fin --invalidate --yes", 1, "gl=skipped pair=done")
 	f.wantAtPod(http.StatusOK, inUse)

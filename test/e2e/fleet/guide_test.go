@@ -223,10 +223,10 @@ func TestGuide(t *testing.T) {
 	for _, s := range imports {
 		c.follow(s, "")
 	}
-	c.run("auditor", "oracle-financials-agent export evidence", 0)
+	c.run("auditor", "oracle-financials-agent export evidence-2027-01-31", 0)
 
 	var evidence struct{ Inventory []export.User }
-	c.readJSON("evidence/export.json", &evidence)
+	c.readJSON("evidence-2027-01-31/export.json", &evidence)
 	if len(evidence.Inventory) != 100 {
 		t.Fatalf("%d users were exported, want 100", len(evidence.Inventory))
 	}

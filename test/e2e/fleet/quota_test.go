@@ -90,7 +90,7 @@ func TestBulkCommandsFinishUnderAQuota(t *testing.T) {
 	}
 	finish("operator", "move prod --yes --to "+address)
 	finish("operator", "set --all signer=fin")
-	finish("operator", "retire --all --invalidate --yes")
+	finish("operator", "retire --all --invalidate --force --yes")
 	run("auditor", "export evidence", 0)
 	if slowed == 0 {
 		t.Error("no command met the quota")

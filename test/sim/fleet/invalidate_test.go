@@ -17,7 +17,7 @@ const (
 	plantedPassword = "Planted-Horse-9"
 )
 
-// withSignedPair runs body in fake time on the pair gl, which has a signer and an identity domain.
+// withSignedPair runs body in fake time on the pair gl, which has an identity domain, and whose applications read tokens.
 func withSignedPair(t *testing.T, body func(*mounttest.Mount)) {
 	t.Helper()
 	t.Parallel()
@@ -27,6 +27,7 @@ func withSignedPair(t *testing.T, body func(*mounttest.Mount)) {
 		m.Patch("integrations/gl", fields{
 			"signer": "fin", "directory": "idm", "standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword,
 		})
+		m.Read("token/gl")
 		m.Advance(time.Minute)
 		body(m)
 	})

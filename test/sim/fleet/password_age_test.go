@@ -31,7 +31,7 @@ func TestRewritingPasswordDoesNotResetItsAge(t *testing.T) {
 		},
 		"retired and stored again": func(m *mounttest.Mount) {
 			m.AddSigner(nil)
-			m.Patch("integrations/gl", fields{"signer": "fin", "password": nil})
+			m.Patch("integrations/gl", fields{"signer": "fin", "password": nil, "replace_user": true})
 			m.Write(dated())
 		},
 		"created again": func(m *mounttest.Mount) {
@@ -157,7 +157,7 @@ func TestUndatedPasswordIsUnknownWhileALimitOrScheduleApplies(t *testing.T) {
 			source := account.DateAssumed
 			if row.retired {
 				m.AddSigner(nil)
-				m.Patch("integrations/gl", fields{"signer": "fin", "password": nil})
+				m.Patch("integrations/gl", fields{"signer": "fin", "password": nil, "replace_user": true})
 				source = ""
 			}
 

@@ -74,6 +74,7 @@ func TestFormerPasswordsAreDeletedAfterRetention(t *testing.T) {
 func TestRetireWarnsUntilReadsWereWatchedFor35Days(t *testing.T) {
 	withSignedPair(t, func(m *mounttest.Mount) {
 		for _, want := range []int{1, 1, 0} { // after 0, 18 and 36 days
+			m.Read("token/gl")
 			answer := m.Put("retire/gl", fields{"dry_run": true})
 			if answer.Data["result"] != "would_retire" || len(answer.Warnings) != want {
 				t.Errorf("result = %v, warnings = %q; want would_retire and %d warnings", answer.Data["result"], answer.Warnings, want)

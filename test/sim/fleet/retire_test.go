@@ -57,6 +57,9 @@ func TestRetirePair(t *testing.T) {
 			}
 		}
 		stored := m.Stored()
+		retire(fields{"dry_run": true, "invalidate": true}, "tokens_unread", false)
+		retire(fields{"invalidate": true}, "tokens_unread", false)
+		m.Read("token/gl")
 		retire(fields{"dry_run": true, "invalidate": true}, "would_retire", false)
 		m.Read("creds/gl")
 		retire(fields{"invalidate": true}, "recently_read", false)
