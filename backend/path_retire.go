@@ -128,7 +128,7 @@ func (r retireHandlers) retire(ctx context.Context, req request) (*logical.Respo
 		return r.answer(req, "recently_read", nil, warnings), nil
 	}
 	if snapshot, _ := r.cache.Snapshot(req.name); hasPassword && !snapshot.TokensInUse(now) && !force {
-		return r.answer(req, "tokens_unread", nil, append(warnings, tokensUnreadWarning(req.name))), nil
+		return r.answer(req, "tokens_unread", nil, append(warnings, tokensUnreadWarning)), nil
 	}
 
 	// In a dry run, removePasswords only checks the write.
@@ -236,10 +236,9 @@ func (r retireHandlers) answer(req request, result string, resets []account.Pass
 
 // tokensUnreadWarning explains the result tokens_unread. It offers no command that reads a token, because the engine would take a person's
 // read for that of an application.
-func tokensUnreadWarning(name string) string {
-	return "the password is kept, because no token was read in the last 35 days, so applications may still send their own copy: " +
-		"let them read token/" + name + "; if none needs the password, repeat this command with force=true, or the agent's with --force"
-}
+const tokensUnreadWarning = "the password is kept, because no token was read in the last 35 days, so applications may still send their own " +
+	"copy: let them read tokens; if you know that none needs the password, repeat this command for that name with force=true, " +
+	"or the agent's with --force"
 
 // passwordStillValidWarning returns the warning that Oracle may still accept a password that was removed from Vault.
 func passwordStillValidWarning(name string, entry store.IntegrationEntry) string {

@@ -136,7 +136,7 @@ func TestCopiesJobNeedsAPairWithoutASchedule(t *testing.T) {
 		j.Write("rotate/gl", nil).Want(http.StatusOK)
 		j.run("0", updates)
 	}
-	j.Patch("integrations/gl", e2etest.Fields{"auto_rotate": false, "standby_username": nil}).Want(http.StatusOK)
+	j.Patch("integrations/gl", e2etest.Fields{"auto_rotate": false, "standby_username": nil, "replace_user": true}).Want(http.StatusOK)
 	j.want("0", updates, false, 3)
 }
 

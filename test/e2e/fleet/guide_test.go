@@ -187,9 +187,13 @@ func (c *company) finishPod(pod string, steps []step) {
 func (c *company) moveApplications(pod string) {
 	c.run("operator", "oracle-financials-agent sweep", 0)
 	for name, u := range c.users {
-		if u.pod == c.pods[pod] && !u.opens(c.T, "") {
+		if u.pod != c.pods[pod] {
+			continue
+		}
+		if !u.opens(c.T, "") {
 			c.T.Errorf("%s was rotated before its readers had moved", name)
 		}
+		c.Read("token/" + name).Want(http.StatusOK)
 	}
 	c.moved[pod] = true
 }

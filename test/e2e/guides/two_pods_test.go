@@ -173,6 +173,7 @@ func (c *company) renewSigningKey() {
 // retireAll retires the remaining passwords of the pod, as the guide for many users does after the last program has moved.
 func (c *company) retireAll() {
 	c.startProgram("copy", c.readsToken)
+	c.wantNoHarm()
 	c.followSafely(section(c.t, c.steps("docs/fleet.md"), "4. Retire the passwords")...)
 	c.runPageCommands()
 }
