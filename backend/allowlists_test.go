@@ -134,6 +134,19 @@ func TestErrorOffersAnotherHostOnlyForTheSameDomain(t *testing.T) {
 	})
 }
 
+// A test pod is a copy of production. If production's directory served it, a rotation there would end production's password.
+func TestErrorOffersNoHostForAUserThatTheDirectoryHasOnAnotherPod(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "domain")
+	m.Put("integrations/test", m.Fields(map[string]any{"server_url": mounttest.Alias(m.Sim.URL())}))
+
+	text := m.RefusedAs(usererror.NotPermitted, logical.PatchOperation, "integrations/test", map[string]any{"directory": "domain"}, `"gl"`)
+
+	if commands := mounttest.CommandsIn(text); len(commands) > 0 {
+		t.Errorf("got the commands %v, want none", commands)
+	}
+}
+
 func TestErrorOffersNoCommandThatVaultWouldMisread(t *testing.T) {
 	t.Parallel()
 	forEachService(t, func(t *testing.T, s service) {

@@ -47,11 +47,29 @@ func CheckIntegration(c *Cache, name string, old, next IntegrationEntry) error {
 			return refuse(SignerRef(next.Signer), signer, signer.Signer.MissingAllowlistEntries(name, usernames, next.ServerURL), err)
 		}
 		if err := directory.CheckIntegrationAllowed(name, login.Username, next.ServerURL); hasDirectory && err != nil {
-			return refuse(DirectoryRef(next.Directory), cached.Entry, directory.MissingAllowlistEntries(name, usernames, next.ServerURL), err)
+			lacking := directory.MissingAllowlistEntries(name, usernames, next.ServerURL)
+			if other := namesakeInDirectory(c, name, next); other != "" && len(lacking.ServerHosts) > 0 {
+				// Offer no command that allows this host, because a rotation here would then end the other integration's password.
+				return usererror.New(usererror.NotPermitted, "directory: it does not serve this host, and would take this user for that of "+
+					"integration %q on another pod: name this pod's own directory", other)
+			}
+			return refuse(DirectoryRef(next.Directory), cached.Entry, lacking, err)
 		}
 	}
 
 	return nil
+}
+
+// namesakeInDirectory returns another integration that has the directory of entry and one of its user names, or "" if there is none.
+func namesakeInDirectory(c *Cache, name string, entry IntegrationEntry) string {
+	for _, login := range entry.Logins() {
+		for _, owner := range ownersOnAnyPod(c, login.userIDWithoutPod(), name) {
+			if other, _ := c.EntryOf(owner); other.Directory == entry.Directory {
+				return owner
+			}
+		}
+	}
+	return ""
 }
 
 // checkSignerUse returns an error if the integration may not get tokens for the user. If the write keeps the signer, user and URL, the
