@@ -119,7 +119,7 @@ func (w writtenIntegration) passwordInUseWarnings() (warnings []string) {
 	}
 	if w.result.Change.RemovesPassword {
 		warnings = append(warnings, passwordStillReadWarnings(name, w.removedPasswordReaders)...)
-		warnings = append(warnings, passwordStillValidWarning(name, w.result.Entry))
+		warnings = append(warnings, passwordStillValidWarning(name, w.result.Entry, w.removedPasswordReaders))
 	}
 	return warnings
 }

@@ -45,12 +45,16 @@ func (b *backend) connectorRead(ctx context.Context, req request) (*logical.Resp
 	server := entry.ProxyURL
 	login := entry.AgentProxyLogin()
 	if server == "" {
-		if entry, _, err = b.readCredentialAndRecordUse(ctx, req); err != nil {
+		const orProxy = ", or set proxy_url for a connector that can send only a user name and password"
+		entry, _, err = b.readCredentialAndRecordUse(ctx, req)
+		switch {
+		case usererror.CodeOf(err) == usererror.NoPassword:
+			return nil, usererror.New(usererror.NoPassword, "%v"+orProxy, err)
+		case err != nil:
 			return nil, err
-		}
-		if entry.Client != nil {
-			return nil, usererror.New(usererror.NoPassword, "this integration has no password, but a client secret: run `vault read MOUNT/creds/%s`, "+
-				"or set proxy_url for a connector that can send only a user name and password", req.name)
+		case entry.Client != nil:
+			return nil, usererror.New(usererror.NoPassword,
+				"this integration has no password, but a client secret: run `vault read MOUNT/creds/%s`"+orProxy, req.name)
 		}
 		server = entry.ServerURL
 		login = entry.Login()

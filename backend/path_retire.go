@@ -123,8 +123,11 @@ func (r retireHandlers) retire(ctx context.Context, req request) (*logical.Respo
 		warnings = append(warnings, account.ShortUsageHistoryWarning)
 	}
 	if len(readers) > 0 && !force {
-		warnings = append(warnings, "the password is kept for its readers: once they all use tokens, "+
-			"repeat this command with force=true, or the agent's with --force")
+		kept := "the password is kept for its readers"
+		if !hasPassword {
+			kept = "the removed password is not invalidated, because its readers may still send it"
+		}
+		warnings = append(warnings, kept+": once they all use tokens, repeat this command with force=true, or the agent's with --force")
 		return r.answer(req, "recently_read", nil, warnings), nil
 	}
 	if snapshot, _ := r.cache.Snapshot(req.name); hasPassword && !snapshot.TokensInUse(now) && !force {
@@ -141,7 +144,7 @@ func (r retireHandlers) retire(ctx context.Context, req request) (*logical.Respo
 	case dryRun:
 		return r.answer(req, "would_retire", resets, warnings), nil
 	case !invalidate:
-		return r.answer(req, "retired", nil, append(warnings, passwordStillValidWarning(req.name, retired))), nil
+		return r.answer(req, "retired", nil, append(warnings, passwordStillValidWarning(req.name, retired, readers))), nil
 	}
 
 	resets, err := r.invalidateRetired(ctx, req.name, options)
@@ -241,10 +244,14 @@ const tokensUnreadWarning = "the password is kept, because no token was read in 
 	"or the agent's with --force"
 
 // passwordStillValidWarning returns the warning that Oracle may still accept a password that was removed from Vault.
-func passwordStillValidWarning(name string, entry store.IntegrationEntry) string {
+func passwordStillValidWarning(name string, entry store.IntegrationEntry, readers []string) string {
 	const warning = "Oracle may still accept the removed password: "
 	if entry.Directory == "" || !entry.PasswordRetired() { // the engine does not reset a user that an OAuth client has replaced
 		return warning + "reset it in Fusion"
+	}
+	if len(readers) > 0 {
+		return warning + "when none of its readers sends it any more, replace it with one that nobody knows: " +
+			"run `vault write MOUNT/retire/" + name + " invalidate=true force=true`"
 	}
 	return warning + "to replace it with one that nobody knows, run `vault write MOUNT/retire/" + name + " invalidate=true`"
 }

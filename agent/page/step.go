@@ -46,7 +46,11 @@ func migrationAdviceOf(r statusWithMount, now time.Time, readers int) migrationA
 		n.Warnings = wording.WarningsForAgentUsers(r.Token.Warnings)
 	case n.Step == estate.StepDone && len(recent) > 0:
 		n.Tone = toneQuiet
-		n.Message = "The clients that read the password in the last 35 days no longer get one, so make sure that each has moved. " + n.Message
+		caution := "The clients that read the password in the last 35 days no longer get one, so make sure that each has moved. "
+		if n.Action.Line != "" {
+			caution += "Only then add force=true, without which the command below does nothing. "
+		}
+		n.Message = caution + n.Message
 	}
 	return n
 }

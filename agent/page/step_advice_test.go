@@ -70,6 +70,7 @@ func TestDoneStandsBesideRecentReaders(t *testing.T) {
 	f := fixtureOf(pagetest.Mount(t, "m", nil, done))
 
 	wantText(t, nextStep(t, nil, done), "Done", "payables-job")
+	wantText(t, nextStep(t, nil, done.With(fields{"directory": "d"})), "add force=true", "retire/gl invalidate=true")
 	wantText(t, byClass(f.page(t, "/"), "move")[0], "Done", "payables-job")
 
 	link := indexViewOf(f.Snapshot()).Migration.Readers[0].FilteredListLink

@@ -105,3 +105,19 @@ func TestReaderIsNamedByRoleAfterRestart(t *testing.T) {
 		}
 	})
 }
+
+func TestForcedRetirementOffersAnInvalidationThatWorks(t *testing.T) {
+	withSignedPair(t, func(m *mounttest.Mount) {
+		m.Read("creds/gl")
+		offered := mounttest.CommandsIn(strings.Join(m.Put("retire/gl", fields{"force": true}).Warnings, "\n"))
+		if len(offered) != 1 {
+			t.Fatalf("got the commands %v, want one", offered)
+		}
+		mounttest.AssertFields(t, "without force", m.Put("retire/gl", fields{"invalidate": true}).Data, fields{"result": "recently_read"})
+
+		m.Ok(offered[0].Operation, offered[0].Path, offered[0].Fields)
+
+		wantLogsIn(m, mounttest.User, mounttest.Password, false)
+		m.RefusedAs(usererror.NoPassword, read, "connector/gl", nil, "proxy_url")
+	})
+}
