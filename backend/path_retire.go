@@ -249,9 +249,10 @@ func passwordStillValidWarning(name string, entry store.IntegrationEntry, reader
 	if entry.Directory == "" || !entry.PasswordRetired() { // the engine does not reset a user that an OAuth client has replaced
 		return warning + "reset it in Fusion"
 	}
-	if len(readers) > 0 {
-		return warning + "when none of its readers sends it any more, replace it with one that nobody knows: " +
-			"run `vault write MOUNT/retire/" + name + " invalidate=true force=true`"
+
+	advice := "to replace it with one that nobody knows, run `vault write MOUNT/retire/" + name + " invalidate=true`"
+	if len(readers) > 0 { // force stays out of the command, because a reader that still sends the password would lock the account
+		advice += ", which does nothing until you add force=true; add that only when none of its readers sends it any more"
 	}
-	return warning + "to replace it with one that nobody knows, run `vault write MOUNT/retire/" + name + " invalidate=true`"
+	return warning + advice
 }

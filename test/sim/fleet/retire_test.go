@@ -106,17 +106,21 @@ func TestReaderIsNamedByRoleAfterRestart(t *testing.T) {
 	})
 }
 
-func TestForcedRetirementOffersAnInvalidationThatWorks(t *testing.T) {
+func TestInvalidationOfferedAfterForcedRetirementWaitsForForce(t *testing.T) {
 	withSignedPair(t, func(m *mounttest.Mount) {
 		m.Read("creds/gl")
-		offered := mounttest.CommandsIn(strings.Join(m.Put("retire/gl", fields{"force": true}).Warnings, "\n"))
-		if len(offered) != 1 {
-			t.Fatalf("got the commands %v, want one", offered)
+		warnings := strings.Join(m.Put("retire/gl", fields{"force": true}).Warnings, "\n")
+		offered := mounttest.CommandsIn(warnings)
+		if len(offered) != 1 || !strings.Contains(warnings, "force=true") {
+			t.Fatalf("got the warnings %q, want one command and force=true", warnings)
 		}
-		mounttest.AssertFields(t, "without force", m.Put("retire/gl", fields{"invalidate": true}).Data, fields{"result": "recently_read"})
+		command := offered[0]
 
-		m.Ok(offered[0].Operation, offered[0].Path, offered[0].Fields)
+		pasted := m.Ok(command.Operation, command.Path, command.Fields)
+		mounttest.AssertFields(t, "as offered", pasted.Data, fields{"result": "recently_read"})
+		wantLogsIn(m, mounttest.User, mounttest.Password, true)
 
+		m.Ok(command.Operation, command.Path, mounttest.Merge(command.Fields, fields{"force": true}))
 		wantLogsIn(m, mounttest.User, mounttest.Password, false)
 		m.RefusedAs(usererror.NoPassword, read, "connector/gl", nil, "proxy_url")
 	})
