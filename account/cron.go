@@ -81,7 +81,7 @@ func RotationCronWarnings(text string) (warnings []string) {
 	case !everyDay && strings.Contains(fields[2], "/"):
 		warnings = append(warnings, "rotation_schedule does not rotate at a fixed interval, because a step in its third field starts again "+
 			"each month: list the days, or for every 30 days, write rotation_period=30d instead")
-	case !hasAdjacentDays(schedule):
+	case !hasAdjacentDays(schedule): // each of the mistakes below matters only if it leads to adjacent days
 	case !everyDay:
 		warnings = append(warnings, "rotation_schedule rotates on adjacent days, because it rotates on each of its days of the month: "+
 			"for once at the end of a month, write 0 2 28 * *")
