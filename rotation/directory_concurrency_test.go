@@ -4,12 +4,14 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/logical"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
@@ -129,6 +131,35 @@ func TestDirectoryIsNotDeletedDuringWriteThatUsesIt(t *testing.T) {
 		text := m.RefusedAs(usererror.InUse, logical.DeleteOperation, "directories/d", nil, "gl")
 		if !tried {
 			t.Errorf("afterwards it says %q", text)
+		}
+	})
+}
+
+// The sweep decides to rotate before it has the account's lock. An operator may rotate meanwhile, or postpone the rotation.
+func TestDirectoryRotationThatIsNoLongerDueDoesNotBegin(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		disk := mounttest.NewStorage(nil, nil)
+		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, disk)
+		m.Put("policies/own", map[string]any{"rotation_period": "4d"})
+		m.Put("directories/d", m.FusionFields(map[string]any{"policy": "own"}))
+
+		var postponed atomic.Bool
+		disk.SetHook(mounttest.On(mounttest.Get, "directory/d", func(op *mounttest.Op) error {
+			if postponed.CompareAndSwap(false, true) {
+				m.Patch("policies/own", map[string]any{"rotation_period": "30d"})
+			}
+			return op.Do()
+		}))
+		time.Sleep(5 * account.Day)
+
+		if got := m.Client.Count(mounttest.CallSet); got != 0 || !postponed.Load() {
+			t.Errorf("got %d password changes and postponed = %t, want 0 and true", got, postponed.Load())
+		}
+
+		time.Sleep(26 * account.Day)
+		if got := m.Client.Count(mounttest.CallSet); got != 1 {
+			t.Errorf("got %d password changes after the longer period, want 1", got)
 		}
 	})
 }

@@ -88,7 +88,10 @@ func (e *Engine) sweepDirectory(ctx context.Context, name string, result sweep.R
 		// The stored password is refused, perhaps because Oracle applied an earlier rotation's unanswered request late.
 		_, err = e.rotator.TryCandidates(ctx, owner, account.SideCurrent, func() bool { return snapshot().Refusal().Charged })
 	default:
-		_, err = e.rotator.Rotate(ctx, owner, options)
+		options.Precondition = e.requireRotationDue
+		if _, err = e.rotator.Rotate(ctx, owner, options); errors.Is(err, errNotDue) {
+			return result
+		}
 	}
 
 	result.Action = action

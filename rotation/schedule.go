@@ -241,12 +241,16 @@ var errNotDue = errors.New("the rotation is not due any more")
 
 // requireRotationDue returns errNotDue if the rotation is no longer due, for example because an operator has just rotated.
 func (e *Engine) requireRotationDue(cred account.Credential) error {
-	snapshot, found := e.cache.Snapshot(cred.Owner.Name)
 	now := clock.Now()
-	if !found {
-		return errNotDue
+	var action account.SweepAction
+	var at time.Time
+	if cred.Owner.Kind == account.OwnerDirectory {
+		action, at = e.directoryActionWithoutRetry(cred.Owner.Name, now)
+	} else if snapshot, found := e.cache.Snapshot(cred.Owner.Name); found {
+		action, at = snapshot.NextSweepAction(now)
 	}
-	if action, at := snapshot.NextSweepAction(now); action != account.ActionRotate || !isDue(at, now) {
+
+	if action != account.ActionRotate || !isDue(at, now) {
 		return errNotDue
 	}
 	return nil
