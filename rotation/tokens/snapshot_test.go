@@ -103,7 +103,9 @@ func findProblem(m *mounttest.Mount, directory bool) string {
 		}
 	}
 
-	if status := m.Read("status/gl"); !mounttest.LoginAccepted(status) && status["reason"] != "password_logins_ended" {
+	// If the pod has ended password logins, a rejection is true, whichever reason the engine could infer.
+	status := m.Read("status/gl")
+	if ended := m.Sim.Pod().Switches().PasswordLoginsEnded && status["state"] == "rejected"; !ended && !mounttest.LoginAccepted(status) {
 		return fmt.Sprintf("gl is %v: %v", status["state"], status["message"])
 	}
 	if m.Read("integrations/gl")["signer"] == nil {

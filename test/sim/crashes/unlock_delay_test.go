@@ -34,8 +34,9 @@ func runAfterCheck(t *testing.T, switches oraclesim.Switches, over []mounttest.R
 // must not call the password wrong, the engine must log in after that hour, and the history must show the events in order.
 func TestReleaseAfterUnlockWaitsForUnlockDelay(t *testing.T) {
 	runAfterCheck(t, oraclesim.Switches{}, []mounttest.RotationMode{mounttest.ThroughDomain, mounttest.ThroughFusion, mounttest.SelfManaged}, func(tr *trial) {
+		// A round of look-ups runs each full minute. A step at the same instant would race with it for the history's next event.
 		mounttest.Must(tr.T, tr.pod().Lock(mounttest.User))
-		time.Sleep(time.Minute)
+		time.Sleep(70 * time.Second)
 		tr.Put("check/gl", nil)
 		time.Sleep(time.Minute)
 		mounttest.Must(tr.T, tr.pod().Unlock(mounttest.User))

@@ -182,6 +182,10 @@ func (w *world) recovery(rt *rapid.T) {
 
 	// A rotation became due meanwhile, and the pod applies new passwords late. The engine verifies it again after unlock_delay.
 	if w.phase() == "unverified" {
+		if engineCharges(w.ledgers()[name]) >= policy.LoginFailureBudget {
+			w.log("  not promised: the rotation's refused login has used up the budget")
+			return
+		}
 		// Otherwise the next rotation is due by then.
 		w.ask(logical.PatchOperation, "policies/default", map[string]any{"disable_automated_rotation": true}, nil)
 		w.sleep(policy.UnlockDelay + slack)
