@@ -123,6 +123,11 @@ func (c Credential) StoredPassword(username string) secret.Value {
 	return c.Current.Stored
 }
 
+// IsNewPassword reports whether password is the one that the running rotation sets. Once that is served, it is the stored one.
+func (c Credential) IsNewPassword(password secret.Value) bool {
+	return password.Equal(c.Progress.Password) || (c.Progress.NewPasswordServed && password.Equal(c.AccountToRotate().Stored))
+}
+
 // Account returns the ID of the account that the passwords belong to.
 func (c Credential) Account(p Passwords) ID { return IDOf(p.Username, c.ServerURL) }
 
@@ -304,6 +309,9 @@ func (c Credential) AfterFailedRotation(why RotationFailure, detail string, jitt
 // WithSettleBackoff schedules another attempt, with backoff, to find out which password is valid after an unfinished rotation.
 func (c Credential) WithSettleBackoff(jitter float64, now time.Time) Credential {
 	c.Progress.SettleBackoff = c.Progress.SettleBackoff.AfterFailure(now, jitter)
+	if c.Progress.Phase == PhaseSent && c.Standby == nil { // nobody gets a password meanwhile, so the delay does not grow
+		c.Progress.SettleBackoff.NotBefore = now.Add(firstRetryDelay).UTC()
+	}
 	if slot := c.Policy.NextCheckSlot(c.Integration.Name, now); !slot.IsZero() { // no later than the next scheduled check
 		c.Progress.SettleBackoff.NotBefore = clock.Earlier(c.Progress.SettleBackoff.NotBefore, slot)
 	}

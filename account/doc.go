@@ -35,6 +35,8 @@
 //
 //	ledger           an account's logins that Oracle may count towards a lock                  lockout.Ledger
 //	charge           one login in the ledger: pending, refused or unanswered                   lockout.Charge
+//	count            a user's charges, plus the failed logins that readers report              lockout.Ledger.FailedLogins
+//	spare attempt    the fourth failed login, which is kept for the person who repairs         lockout.Ledger.AtSpareAttempt
 //	guard            the rules that decide whether a login may be sent                         lockout.Allow
 //	denial           the guard's reason not to send a login                                    lockout.Denial
 //	initiator        who wants a login, such as the engine or an operator                      lockout.Initiator

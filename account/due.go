@@ -210,8 +210,6 @@ func (s Snapshot) NextRotationInput() NextRotationInput {
 // because the engine must learn which password is valid.
 func (s Snapshot) RotationResumesAt(now time.Time) time.Time {
 	r := s.Integration.Rotation
-	ledger := s.AccountToRotate().Ledger
-
 	switch {
 	case r.progress().hasFutureTimestamps(now): // Resume at once, to correct the times written by a clock that was ahead.
 		return now
@@ -219,13 +217,11 @@ func (s Snapshot) RotationResumesAt(now time.Time) time.Time {
 		return time.Time{}
 	case r.Phase == PhasePrepared: // Nothing was sent, so there is nothing to wait for.
 		return r.BeganAt
-	case r.Phase == PhaseUnverified && r.progress().RetryMayLock(ledger):
-		return time.Time{}
 	}
 
 	// The rotation's next step is a login, which the lockout guard must allow.
 	at := s.settleWaitEndsAt(now)
-	switch decision := lockout.Allow(ledger, s.Policy.Limits, lockout.BySettling, now); {
+	switch decision := s.AccountToRotate().AllowLogin(lockout.BySettling, now); {
 	case decision.Denial == lockout.Allowed && r.Phase == PhaseUnresolved && s.settleRetryFutile():
 		return time.Time{}
 	case decision.Denial == lockout.Allowed:
@@ -236,6 +232,8 @@ func (s Snapshot) RotationResumesAt(now time.Time) time.Time {
 		return at
 	case s.Integration.Directory != "": // At the time of the next check, the directory may show that logins are safe again.
 		return clock.Later(at, s.NextCheckSlot(now))
+	case !decision.Until.IsZero():
+		return clock.Later(at, decision.Until)
 	}
 	return time.Time{}
 }

@@ -35,7 +35,7 @@ func (s Snapshot) MayRotateExpiredPassword(now time.Time) bool {
 		return false
 	}
 	verifiable := status.Active != oracle.No &&
-		lockout.Allow(target.Ledger.AfterPasswordSet(), s.Policy.Limits, lockout.BySettling, now).Denial == lockout.Allowed
+		lockout.Allow(target.Ledger.AfterPasswordSet().ForRotatedPassword(), s.Policy.Limits, lockout.BySettling, now).Denial == lockout.Allowed
 	return verifiable && target.expiredPasswordIsStored(status, now)
 }
 

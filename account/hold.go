@@ -1,9 +1,11 @@
 package account
 
 import (
+	"cmp"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // This file decides whether an integration's logins are held. The lockout guard sees only the ledger, so this file adds the other facts,
@@ -24,52 +26,88 @@ func (s Snapshot) Hold(now time.Time) lockout.Hold {
 
 // HeldIndefinitely reports whether the engine's logins stay blocked until an operator acts or a directory shows that they are safe.
 func (s Snapshot) HeldIndefinitely(now time.Time) bool {
-	return lockout.Allow(s.Ledger, s.Policy.Limits, lockout.ByEngine, now).Denial.NeedsOperator()
+	return lockout.Allow(s.Ledger, s.Policy.Limits, lockout.ByEngine, now).NeedsOperator()
+}
+
+// tokenChecksStopped reports whether the guard lets no check send a token until a person acts.
+func (s Snapshot) tokenChecksStopped(now time.Time) bool {
+	denial := lockout.AllowToken(s.Ledger, now).Denial
+	return denial == lockout.DenyLastAttempt || denial == lockout.DenyRefusedInARow
 }
 
 // CanBeReleased reports whether the engine has suspended password checks or token checks. An operator can then force a check by calling
 // reconcile with action=release.
 func (s Snapshot) CanBeReleased(now time.Time) bool {
-	return s.Hold(now).Held || s.ChecksBarred() || s.TokenRecord().LastLoginResult == LoginRefused
+	return s.Hold(now).Held || s.ChecksBarred() || s.TokenRecord().LastLoginResult == LoginRefused ||
+		(s.Integration.NoPassword && s.tokenChecksStopped(now))
 }
 
-// AllowRelease decides whether the login budgets allow the login of a release. It ignores denials that end by themselves or with the
-// directory's next report, because an operator usually releases an account right after repairing it. Set outageEnded if another user's login
-// shows that an outage is over; the release may then use the account's last attempt.
-func AllowRelease(s Snapshot, countReset, outageEnded bool, now time.Time) lockout.Decision {
-	ledger := s.Ledger
+// AllowRelease returns the guard's decision on the login of a release, from the directory's last report. It ignores a login in flight,
+// which ends within a minute.
+func (s Snapshot) AllowRelease(countReset bool, now time.Time) lockout.Decision {
 	if countReset {
-		ledger = ledger.AfterCountReset(s.Policy.Limits, now)
+		s.Ledger = s.Ledger.AfterCountReset(s.Policy.Limits, now)
 	}
 
-	by := s.releaseInitiator()
-	if outageEnded {
-		by = lockout.ByOperator
+	decision := s.AllowLogin(lockout.ByOperator, now)
+	if s.releasesOnlyToken(now) {
+		decision = s.TokenLoginKind().AllowToken(s.Ledger, lockout.ByOperator, now)
 	}
-	decision := lockout.Allow(ledger, s.Policy.Limits, by, now)
-	if !s.Hold(now).Held && !s.Integration.Rotation.MayHaveChangedPassword() { // only a token is tested
-		decision = s.TokenLoginKind().AllowToken(ledger, lockout.ByOperator, now)
-	}
-
-	if decision.Denial != lockout.DenyOperatorBudget && decision.Denial != lockout.DenyRefusedInARow {
+	if decision.Denial == lockout.DenyInFlight {
 		return lockout.Decision{ChargeTo: lockout.ByOperator}
 	}
 	return decision
 }
 
-// releaseInitiator returns the initiator of a release's login. That is normally ByRelease, which may not use the account's last attempt. If
-// the login continues a rotation, the engine would send it anyway, so it is ByOperator, unless Oracle has refused the new password.
-func (s Snapshot) releaseInitiator() lockout.Initiator {
-	if r := s.Integration.Rotation; s.ChecksBarred() && (r.Phase != PhaseUnverified || r.NewPasswordRefusals == 0) {
-		return lockout.ByOperator
+// AllowLogin returns the guard's decision on the account's next login with a password. During a rotation, that is the rotation's login.
+func (s Snapshot) AllowLogin(by lockout.Initiator, now time.Time) lockout.Decision {
+	ledger := s.Ledger
+	if s.ChecksBarred() {
+		ledger = s.Integration.Rotation.progress().LedgerForNewPassword(ledger)
 	}
-	return lockout.ByRelease
+	return lockout.Allow(ledger, s.Policy.Limits, by, now)
+}
+
+// releasesOnlyToken reports whether a release is needed only for the account's tokens.
+func (s Snapshot) releasesOnlyToken(now time.Time) bool {
+	return !s.Hold(now).Held && !s.ChecksBarred()
+}
+
+// OnlySpareAttemptLeft reports whether the guard allows a release, after whose failure the account would need a reset of Oracle's count.
+func (s Snapshot) OnlySpareAttemptLeft(now time.Time) bool {
+	spare := s.Ledger.AtSpareAttempt()
+	if s.releasesOnlyToken(now) {
+		spare = s.TokenLoginKind() == LoginBySigner && s.Ledger.NextFailureStopsTokens()
+	}
+	return spare && s.AllowRelease(false, now).Denial == lockout.Allowed
+}
+
+// CompareForRelease orders the accounts of a pod for its release. Those that can best afford a failure come first. Among equals, the one that
+// worked last is the least likely to have a problem of its own.
+func CompareForRelease(a, b Snapshot) int {
+	return cmp.Or(cmp.Compare(a.Ledger.FailedLogins(), b.Ledger.FailedLogins()), b.lastSuccess().Compare(a.lastSuccess()))
+}
+
+// LoggedInSince reports whether a check with the password or a token has succeeded at or after the given time.
+func (s Snapshot) LoggedInSince(at time.Time) bool { return !s.lastSuccess().Before(at) }
+
+func (s Snapshot) lastSuccess() time.Time {
+	return clock.Later(s.EffectiveRecord().LastSuccess, s.TokenRecord().LastSuccess)
 }
 
 // ReleaseNeedsCountReset reports whether so many logins have failed in a row that a release is denied, unless the operator states with
 // count_reset that Oracle's count is 0 again.
 func (s Snapshot) ReleaseNeedsCountReset(now time.Time) bool {
-	return lockout.Allow(s.Ledger, s.Policy.Limits, s.releaseInitiator(), now).Denial == lockout.DenyRefusedInARow
+	return s.AllowLogin(lockout.ByOperator, now).Denial == lockout.DenyRefusedInARow
+}
+
+// RotationNeedsCountReset reports whether so many logins have failed in a row that the guard would not let a rotation verify its new password.
+func (s Snapshot) RotationNeedsCountReset(now time.Time) bool {
+	rotating := s.AccountToRotate()
+	if !rotating.ChecksBarred() && s.Integration.Rotation.Method == MethodDirectory {
+		rotating.Ledger = rotating.Ledger.ForRotatedPassword()
+	}
+	return rotating.ReleaseNeedsCountReset(now)
 }
 
 // WithoutEndedLock returns the snapshot with the account's lock cleared if the lock's duration has passed. The verdict, its advice, creds/

@@ -1,7 +1,6 @@
 package account
 
 import (
-	"slices"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account/lockout"
@@ -16,7 +15,7 @@ const (
 	PasswordVerified PasswordState = "verified" // Oracle accepted it after the reader had reported a refusal
 	PasswordRotating PasswordState = "rotating" // Oracle may replace it at any moment
 	PasswordReplaced PasswordState = "replaced" // an unfinished rotation has probably replaced it
-	PasswordRefused  PasswordState = "refused"  // Oracle refused it, or a directory shows that a login would fail
+	PasswordRefused  PasswordState = "refused"  // Oracle refused it, or a login with it would fail or could lock the account
 )
 
 // RotationNotice is how long a rotation is announced before the password changes. It allows one second for a proxy's cached
@@ -35,24 +34,18 @@ func (s Snapshot) PasswordState(now time.Time) PasswordState {
 	}
 
 	s = s.WithoutEndedLock(now)
-	if _, unable := observedProblem(s, s.EffectiveRecord(), now); unable || s.Refusal().StoredPasswordRefused {
+	if _, unable := observedProblem(s, s.EffectiveRecord(), now); unable || s.Refusal().StoredPasswordRefused || s.UnverifiedAtLastAttempt(now) {
 		return PasswordRefused
 	}
 	return PasswordUsable
 }
 
-// ReaderFailureCount returns the number of failed logins that readers have reported, which a newly started reader must count as its own. It
-// returns 0 if another password was stored after the engine's last failed login, because readers must be able to try the new password.
-func ReaderFailureCount(l lockout.Ledger, stored lockout.Subject) int {
-	for _, c := range slices.Backward(l.Charges) {
-		if c.Subject == stored {
-			break
-		}
-		if c.Subject.IntegrationID == stored.IntegrationID {
-			return 0
-		}
-	}
-	return l.ReaderFailures
+// UnverifiedAtLastAttempt reports whether the stored password has never logged in, and one more failed login could lock the account. If
+// that password was mistyped, the first reader to send it would lock the account.
+func (s Snapshot) UnverifiedAtLastAttempt(now time.Time) bool {
+	denial := s.AllowLogin(lockout.ByOperator, now).Denial
+	atLastAttempt := denial == lockout.DenyRefusedInARow || denial == lockout.DenyLastAttempt
+	return atLastAttempt && !s.Integration.Rotation.StoredPasswordEverWorked && !s.ChecksBarred()
 }
 
 // MayCheckAfterReport reports whether to run a check when an application reports a refused login. Such reports cause at most one check per

@@ -89,10 +89,14 @@ func (p RotationProgress) NewPasswordServedSince(now time.Time) time.Time {
 	return now
 }
 
-// RetryMayLock reports whether Oracle has refused the new password, and failed logins of applications have left so few attempts that another
-// refusal would lock the account. The guard lets a rotation use the last attempt, but that is justified only for a password that may work.
-func (p RotationProgress) RetryMayLock(l lockout.Ledger) bool {
-	return p.NewPasswordRefusals > 0 && l.ReaderFailuresExhaustBudget()
+// LedgerForNewPassword returns the ledger by which the guard decides on a login with the rotation's new password. That login may be sent
+// despite the failures of readers, but only until Oracle has refused a login of this rotation.
+func (p RotationProgress) LedgerForNewPassword(l lockout.Ledger) lockout.Ledger {
+	refused := p.NewPasswordRefusals > 0 || l.RefusedSince(p.Began.Add(time.Nanosecond))
+	if !p.mayHaveChangedPassword() || refused {
+		return l
+	}
+	return l.ForRotatedPassword()
 }
 
 // MayBeFromOldBackup reports whether the rotation began so long ago that it may have been restored from a snapshot of Vault's storage, in which

@@ -75,6 +75,10 @@ func (l *warningList) addIf(holds bool, reason Reason, confidence StateConfidenc
 func (a passwordAndTokenVerdicts) warnings() (l warningList) {
 	loginWorks := a.password.State.LoginWorks()
 	lastAttempt := a.Ledger.AtLastAttempt(a.now)
+	held := loginWorks && a.HeldIndefinitely(a.now)
+	if a.Integration.NoPassword {
+		held = a.token.State.LoginWorks() && a.tokenChecksStopped(a.now)
+	}
 	checked := a.passwordOrTokenVerdict().Reason != ReasonNeverChecked
 	passwordChecked := checked && !a.Integration.NoPassword
 
@@ -82,9 +86,9 @@ func (a passwordAndTokenVerdicts) warnings() (l warningList) {
 	l.addIf(a.password.critical(), ReasonPasswordTrouble, a.password.Confidence)
 
 	// The warnings about an imminent lock precede the password's own, which can last for weeks.
-	l.addIf(loginWorks && lastAttempt, ReasonForeignFailedLogins, Inferred)
+	l.addIf((loginWorks || held) && lastAttempt, ReasonForeignFailedLogins, Inferred)
 	l.addIf(loginWorks && ForeignFailureCount(a.EffectiveRecord()) > 0, ReasonForeignFailedLogins, Confirmed)
-	l.addIf(loginWorks && !lastAttempt && a.HeldIndefinitely(a.now), ReasonLoginsHeld, Inferred)
+	l.addIf(held && !lastAttempt, ReasonLoginsHeld, Inferred)
 	if a.password.warning() {
 		l = append(l, a.credentialWarnings(a.password, a.EffectiveRecord(), passwordVerdictRules())...)
 	}
@@ -159,17 +163,17 @@ func PasswordVerdict(s Snapshot, now time.Time) Verdict {
 
 func passwordVerdictRules() []rule {
 	return []rule{
-		unresolvedRotation,   // yields rotation_unresolved, which is critical
-		observedProblem,      // yields account_locked, inactive, password_must_change or password_expired, in that order; all critical
-		loginRefused,         // yields unlocked_waiting, a known cause of a 401, or login_refused, in that order; all critical
-		unverifiedRotation,   // rotation_unsettled is critical; rotation_unverified is a warning unless applications cannot log in
-		podUnreachable,       // host_not_allowed is a warning; its other reasons, such as login_unanswered and timeout, are critical
-		moduleForbidden,      // all_modules_forbidden is critical; module_forbidden is a warning
-		moduleMissing,        // yields module_not_found, a warning
-		moduleError,          // yields module_error, a warning
-		nearExpiry,           // password_past_expiry is critical; password_expiring and password_past_max_age are warnings
-		expiredNeverVerified, // yields never_checked, raised to critical
-		loginAndModulesWork,  // yields logged_in or no_rows, both ok
+		unresolvedRotation,    // yields rotation_unresolved, which is critical
+		observedProblem,       // yields account_locked, inactive, password_must_change or password_expired, in that order; all critical
+		loginRefused,          // yields unlocked_waiting, a known cause of a 401, or login_refused, in that order; all critical
+		unverifiedRotation,    // rotation_unsettled is critical; rotation_unverified is a warning unless applications cannot log in
+		podUnreachable,        // host_not_allowed is a warning; its other reasons, such as login_unanswered and timeout, are critical
+		moduleForbidden,       // all_modules_forbidden is critical; module_forbidden is a warning
+		moduleMissing,         // yields module_not_found, a warning
+		moduleError,           // yields module_error, a warning
+		nearExpiry,            // password_past_expiry is critical; password_expiring and password_past_max_age are warnings
+		unusableNeverVerified, // yields never_checked, raised to critical
+		loginAndModulesWork,   // yields logged_in or no_rows, both ok
 	}
 }
 
@@ -201,7 +205,7 @@ func (s Snapshot) worstOf(r Record, now time.Time, rules ...rule) Verdict {
 // during maintenance. It does not if applications have reported so many failed logins that they have stopped until an operator acts.
 func (s Snapshot) isCriticalDespitePause(v Verdict, now time.Time) bool {
 	atDomain := v.Reason == ReasonSignerTrouble || v.Reason == ReasonDomainUnreachable
-	maintenance := v.State == StateUnreachable && !atDomain && !s.Ledger.ReaderFailuresExhaustBudget()
+	maintenance := v.State == StateUnreachable && !atDomain && !s.Ledger.ReadersStopped()
 	hidden := maintenance && now.Before(s.Integration.PausedUntil)
 	return v.critical() && !hidden
 }

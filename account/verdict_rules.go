@@ -3,6 +3,7 @@ package account
 import (
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -67,7 +68,8 @@ func loginRefused(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	}
 
 	v := Verdict{Reason: ReasonUnlockedWaiting, Confidence: Confirmed}
-	if !awaitsRetry {
+	atMax := s.Ledger.ConsecutiveFailuresAtMax() && !s.Ledger.AnyPending() // a pending login may be the retry
+	if !awaitsRetry || atMax {
 		v = s.causeOfRefusal(now)
 	}
 	if s.Refusal().OnlyReported() { // only an application has reported the refusal; the engine has not seen it
@@ -139,7 +141,7 @@ func unverifiedRotation(s Snapshot, record Record, now time.Time) (Verdict, bool
 
 	// The verdict is critical if applications probably cannot log in.
 	replacedOrRefused := !r.NewPasswordServed || r.NewPasswordRefusals > 0
-	readersStopped := s.Ledger.ReaderFailuresExhaustBudget()
+	readersStopped := s.Ledger.ReadersStopped()
 	podSilent := r.SettleBackoff.Failures >= s.Policy.FailureThreshold
 	v.RaisedToCritical = replacedOrRefused || readersStopped || podSilent
 	return v, r.Phase == PhaseUnverified
@@ -148,9 +150,12 @@ func unverifiedRotation(s Snapshot, record Record, now time.Time) (Verdict, bool
 // podUnreachable returns a verdict with the state unreachable after failure_threshold checks without a usable answer, or at
 // once if retrying cannot help.
 func podUnreachable(s Snapshot, r Record, now time.Time) (Verdict, bool) {
+	// Readers that have used three attempts leave the fourth to a check, which a pause prevents.
+	pauseStopsReaders := s.Ledger.ReaderFailures >= lockout.MaxInARow-1 && now.Before(s.Integration.PausedUntil)
+
 	unreachable := Verdict{Confidence: Confirmed}
 	switch {
-	case s.Ledger.BudgetSpentByUnanswered(s.Policy.Limits, now):
+	case s.Ledger.BudgetSpentByUnanswered(s.Policy.Limits, now), pauseStopsReaders:
 		unreachable.Reason = ReasonLoginUnanswered
 	case !s.HostAllowed:
 		unreachable.Reason = ReasonHostNotAllowed
@@ -223,10 +228,11 @@ func nearExpiry(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	return Verdict{Reason: ReasonPastExpiry, Confidence: Inferred}, true
 }
 
-// expiredNeverVerified returns a critical verdict for a password that no login has verified, and that has expired by its age.
-func expiredNeverVerified(s Snapshot, r Record, now time.Time) (Verdict, bool) {
+// unusableNeverVerified returns a critical verdict for a password that no login has verified, if it has expired by its age or proxies may not
+// send it.
+func unusableNeverVerified(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	v := Verdict{Reason: ReasonNeverChecked, Confidence: NoConfidence, RaisedToCritical: true}
-	return v, !r.loggedInAndProbed() && s.PasswordExpired(now)
+	return v, !r.loggedInAndProbed() && (s.PasswordExpired(now) || s.UnverifiedAtLastAttempt(now))
 }
 
 // certificateExpiring returns a verdict if tokens work, but the signer's certificate expires soon.

@@ -11,6 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/account/wording"
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -95,9 +96,28 @@ var adviceRules = map[string]func(advised) bool{
 		ended := status.Expired == oracle.Yes || status.MustChange == oracle.Yes || a.ReplacedInOracle()
 		return !a.sendsPassword() || a.ChecksBarred() || (!lags && !ended && !a.Ledger.ShowsLockedOrInactive())
 	},
-	"no release locks the account without a warning": func(a advised) bool {
-		warns := strings.Contains(a.Message, "lock the account") || strings.Contains(a.RepairCommand, "count_reset=true")
-		return !a.sendsPassword() || !a.Ledger.ReaderFailuresExhaustBudget() || warns
+	"at a count of three, a release waits after an unlock": func(a advised) bool {
+		before, releases := phrases{"release the hold"}.before(a.Message)
+		return !releases || a.Ledger.FailedLogins() != 3 || !unlocks.in(before) || strings.Contains(before, "after an unlock")
+	},
+	"at a count of four, every offered login confirms a reset": func(a advised) bool {
+		_, locked := a.Ledger.FreshStatus()
+		if a.Ledger.FailedLogins() < 4 || a.ChecksBarred() || a.Integration.NoPassword || (locked && a.Ledger.ObservedDenial() != lockout.Allowed) {
+			return true
+		}
+		return !slices.ContainsFunc(mounttest.CommandsIn(a.all()+" `"+a.RepairCommand+"`"), func(c mounttest.Command) bool {
+			logsIn := c.Path == "release" || (c.Path == "reconcile/gl" && c.Fields["account"] == nil)
+			return logsIn && c.Fields["count_reset"] == nil
+		})
+	},
+	"without a directory, no check is advised that sends nothing": func(a advised) bool {
+		paused := judged.Before(a.Integration.PausedUntil)
+		sends := a.Integration.Directory != "" || a.Token != nil || !a.Hold(judged).Held || paused
+		return sends || !strings.Contains(a.RepairCommand, "/check/")
+	},
+	"a user whom nothing checks is not said to work": func(a advised) bool {
+		stopped := a.Reason == account.ReasonLoginsHeld || a.Ledger.AtLastAttempt(judged)
+		return !stopped || !strings.HasPrefix(a.Message, "Applications still work.")
 	},
 	"no advice asks for a test of the password, which may be the fifth login": func(a advised) bool {
 		return !phrases{"test the password in fusion"}.in(a.all())

@@ -2,11 +2,16 @@ package backend
 
 import (
 	"cmp"
+	"context"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/framework"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/rotation/jobs"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // ttlAndPeriodSchema returns the schema of the response fields rotation_period and ttl. Vault Agent and consul-template need both fields to
@@ -24,6 +29,27 @@ func ttlAndPeriodSchema() map[string]*framework.FieldSchema {
 				"Without a schedule it is 60, because somebody may change the password at any time. No other field changes with time.",
 		},
 	}
+}
+
+const (
+	// outcomeWait is how long after the start of a rotation reads wait for its outcome. An ordinary rotation ends within that time.
+	outcomeWait = 10 * time.Second
+	// outcomePoll is how often a waiting read looks at the cached entry.
+	outcomePoll = 20 * time.Millisecond
+)
+
+// awaitRotationOutcome returns the integration as soon as it is known which password to serve. If that takes too long, it returns an error,
+// because applications would lock the account with a password that Oracle has replaced.
+func (b *backend) awaitRotationOutcome(ctx context.Context, name string, entry store.IntegrationEntry) (_ store.IntegrationEntry, err error) {
+	end := clock.Earlier(entry.Rotation.Progress.Began, clock.Now()).Add(outcomeWait)
+	for err == nil && entry.PasswordUnknown() {
+		if !clock.Now().Before(end) || !jobs.Sleep(ctx, outcomePoll) {
+			return entry, usererror.New(usererror.TryAgain,
+				"it is not known yet whether Oracle has set a rotation's new password: read again in a minute, and do not send the old password meanwhile")
+		}
+		entry, err = b.enabledEntry(ctx, name)
+	}
+	return entry, err
 }
 
 // rotationPeriod returns the field rotation_period in seconds. It is positive even if no rotation is scheduled. Otherwise Vault Secrets

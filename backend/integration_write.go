@@ -10,6 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation"
 	"vault-plugin-secrets-oracle-financials/rotation/patch"
 )
@@ -28,6 +29,11 @@ func (b *backend) integrationWrite(ctx context.Context, req request) (*logical.R
 		return nil, err
 	}
 
+	var noResult string
+	if result.RepeatsUntestedSecret {
+		noResult = b.checkRepeatedSecret(ctx, req)
+	}
+
 	snapshot, found := b.cache.Snapshot(req.name)
 	if p.DryRun {
 		snapshot = result.Snapshot
@@ -42,7 +48,33 @@ func (b *backend) integrationWrite(ctx context.Context, req request) (*logical.R
 	if result.Change.RemovesPassword {
 		w.removedPasswordReaders = b.cache.RecentReaders(req.name, now)
 	}
-	return withWarnings(&logical.Response{Data: w.data()}, w.warnings()), nil
+
+	answer := withWarnings(&logical.Response{Data: w.data()}, w.warnings())
+	if noResult != "" {
+		markCheckInconclusive(answer, noResult)
+	}
+	return answer, nil
+}
+
+// checkRepeatedSecret runs a check after a write of the stored password or client secret, so that the write's state has evidence. If that
+// gives no result, it returns the reason. It never fails, because the write has taken effect.
+func (b *backend) checkRepeatedSecret(ctx context.Context, req request) (noResult string) {
+	began := clock.Now()
+	s, _ := b.cache.Snapshot(req.name)
+	unverified := ", so this write verified nothing: for the state, run `vault read MOUNT/status/" + req.name + "`"
+	switch {
+	case s.Integration.Disabled, began.Before(s.Integration.PausedUntil):
+		return "the integration is paused or disabled" + unverified
+	case slices.ContainsFunc(s.Accounts(), func(one account.Snapshot) bool { return one.Ledger.FailedLogins() > 0 }):
+		return "an earlier login has failed or is still running" + unverified
+	}
+
+	decision, err := b.engine.Check(ctx, rotation.CheckRequest{Name: req.name, Trigger: rotation.TriggerRequest, Actor: req.actor})
+	if err != nil {
+		return "the check failed (" + usererror.Cause(err) + ")" + unverified
+	}
+	s, _ = b.cache.Snapshot(req.name)
+	return noResultText(s, "", decision, began)
 }
 
 // A writtenIntegration holds what the response to a successful write is built from.
@@ -153,19 +185,19 @@ func (w writtenIntegration) ageWarnings() []string {
 	return warnings
 }
 
-// refusedPasswordWarnings returns a warning for each refused password that the write has sent again, because such a write sends no login.
+// refusedPasswordWarnings returns a warning for each password that the write has sent again, if Oracle refuses it.
 func (w writtenIntegration) refusedPasswordWarnings() (warnings []string) {
 	s := w.snapshot
 	plan := w.result.LoginPlan
 	if w.patch.Password.Sent && !plan.CurrentPasswordLogin.NeedsVerification() && s.Refusal().StoredPasswordRefused {
-		warnings = append(warnings, "Oracle rejected this password before, so no login was sent: "+
-			"if the account was unlocked since, run `vault write MOUNT/reconcile/"+w.patch.Name+" action=release`")
+		warnings = append(warnings, "Oracle has rejected this password, so the engine does not send it again: "+
+			wording.ReleaseAdvice(s, "if the account was unlocked since", w.now))
 	}
 
 	standbyRefused := s.Standby != nil && s.Standby.Refusal().StoredPasswordRefused
 	if w.patch.StandbyPassword.Sent && !plan.StandbyPasswordLogin.NeedsVerification() && standbyRefused {
-		warnings = append(warnings, "Oracle rejected this password of the standby account before, so no login was sent: "+
-			"if the account was unlocked since, run `vault write MOUNT/reconcile/"+w.patch.Name+" account=standby action=release`")
+		warnings = append(warnings, "Oracle has rejected this password of the standby account, so the engine does not send it again: "+
+			wording.ReleaseAdvice(*s.Standby, "if the account was unlocked since", w.now))
 	}
 	return warnings
 }

@@ -1,8 +1,10 @@
 package backend
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"time"
 
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
@@ -79,16 +81,7 @@ func (b *backend) checkNow(ctx context.Context, req request, check rotation.Chec
 
 	// The status alone does not show whether this check produced it, so warn if the check had no result or was refused.
 	snapshot, _ := b.cache.Snapshot(req.name)
-	if decision.Denial != lockout.Allowed {
-		// An empty side means that either account of a pair may have been denied, so the advice only says to read the status. A single
-		// account is always the current side, so its advice can name the command that repairs it.
-		side := check.SideToRelease
-		if snapshot.Standby == nil {
-			side = account.SideCurrent
-		}
-		owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: req.name}
-		markCheckInconclusive(answer, "no login was sent: "+wording.DenialTextFor(owner, decision, side))
-	} else if why := wording.InconclusiveCheckText(snapshot, check.SideToRelease, began); why != "" {
+	if why := noResultText(snapshot, check.SideToRelease, decision, began); why != "" {
 		markCheckInconclusive(answer, why)
 	} else if by == lockout.ByOperator && snapshot.LastLoginRefused(check.SideToRelease) {
 		answer.AddWarning("Oracle rejected the login (HTTP 401), and about five failed logins lock the account: " +
@@ -99,6 +92,21 @@ func (b *backend) checkNow(ctx context.Context, req request, check rotation.Chec
 	}
 
 	return answer, nil
+}
+
+// noResultText says why a check that began at the given time has left a credential unverified, or returns "". An empty side means that the
+// check was for every account of the integration s.
+func noResultText(s account.Snapshot, side account.Side, decision lockout.Decision, began time.Time) string {
+	if decision.Denial == lockout.Allowed {
+		return wording.InconclusiveCheckText(s, side, began)
+	}
+
+	// Without a side, the advice only says to read the status. For a single account it can name the command that repairs it.
+	if s.Standby == nil {
+		side = account.SideCurrent
+	}
+	owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: s.Integration.Name}
+	return "no login was sent: " + wording.DenialTextFor(owner, decision, side)
 }
 
 // markCheckInconclusive records in the response that a requested check had no result: it sets no_result for programs, and adds why as a warning.
@@ -117,8 +125,8 @@ func (b *backend) resumeRotation(ctx context.Context, req request, by lockout.In
 	}
 	answer, statusErr := b.statusOf(req)
 	if statusErr == nil && (err != nil || outcome.Failure != account.NoFailure) {
-		markCheckInconclusive(answer, "no check was made: "+
-			wording.DenialTextFor(owner, lockout.Decision{Denial: lockout.DenyRotationUnderWay, Until: outcome.RetryAt}, ""))
+		decision := lockout.Decision{Denial: cmp.Or(outcome.Denial, lockout.DenyRotationUnderWay), Until: outcome.RetryAt}
+		markCheckInconclusive(answer, "no check was made: "+wording.DenialTextFor(owner, decision, ""))
 	}
 	return answer, statusErr
 }

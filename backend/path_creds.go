@@ -23,9 +23,10 @@ import (
 func pathCreds(b *backend) *framework.Path {
 	path := readPath(nounCreds, "credentials", "Read the user name and password, or the client secret, for an application.", credsSchema(), b.credsRead, `
 The engine returns the password even if Oracle rejects it, but 403 if the integration is
-disabled. There is no lease. The other fields tell the application how to call the REST API.
-For a client secret, the response has client_id, client_secret, token_url and scope in place
-of username and password.
+disabled. While it is unknown whether Oracle has set a single account's new password, a read
+without watch waits up to ten seconds, and then gets 503. There is no lease. The other fields
+tell the application how to call the REST API. For a client secret, the response has client_id,
+client_secret, token_url and scope in place of username and password.
 
     vault read oracle-financials/creds/gl-prod
     vault read -field=password oracle-financials/creds/gl-prod
@@ -48,14 +49,14 @@ of username and password.
 		Type:  framework.TypeInt,
 		Query: true,
 		Description: "With refused_version or doubted_version: how many of the reader's logins have failed or may have. " +
-			"The engine omits its second try if that could lock the account.",
+			"They are part of the lockout guard's count.",
 	}
 
 	path.Fields["refused_age"] = &framework.FieldSchema{
 		Type:  framework.TypeInt,
 		Query: true,
 		Description: "With refused_version or doubted_version: the seconds since the reader's latest login failed. " +
-			"Any successful check since then verifies the password.",
+			"Any successful check since then verifies the password. With test_result=accepted: the seconds since that login began.",
 	}
 
 	path.Fields["doubted_version"] = &framework.FieldSchema{
@@ -70,9 +71,10 @@ of username and password.
 		Query:         true,
 		AllowedValues: []any{"refused", "unanswered", "accepted", "inconclusive"},
 		Description: "With refused_version or doubted_version: what the reader has found out itself. " +
-			"Send refused once, if a test has used the last login before a lock; the engine records that report and holds its own logins. " +
+			"Send refused once, if Oracle has rejected a test of the password; the engine records that report and holds its own logins. " +
 			"Send inconclusive to get a check if Oracle's responses may hide a rejection. " +
-			"After accepted the engine forgets the reported logins, and the value unanswered has no effect.",
+			"After accepted the engine forgets the reported logins, and earlier ones that got no response or used another password. " +
+			"The value unanswered has no effect.",
 	}
 
 	return path
@@ -153,6 +155,9 @@ func (b *backend) enabledEntry(ctx context.Context, name string) (store.Integrat
 // returns the password's state, such as rotating or refused.
 func (b *backend) readCredentialAndRecordUse(ctx context.Context, req request) (entry store.IntegrationEntry, watch rotation.PasswordUsability, err error) {
 	entry, err = b.enabledEntry(ctx, req.name)
+	if err == nil && entry.PasswordUnknown() && !get(req.fields, "watch", false) {
+		entry, err = b.awaitRotationOutcome(ctx, req.name, entry)
+	}
 	if err == nil && !entry.NoPassword {
 		if err = b.recordReader(req, entry); err == nil && get(req.fields, "watch", false) {
 			report := parseReaderReport(req)
@@ -191,7 +196,7 @@ func parseReaderReport(req request) rotation.FailedLoginReport {
 	case "refused":
 		report.ReaderTestLoginRefused = true
 	case "accepted":
-		report.LoginAcceptedAgain = true
+		report.LoginAccepted = true
 	case "inconclusive": // Oracle's responses may hide a refusal, so leave NoLoginAnswered false to get the password checked
 	default:
 		report.NoLoginAnswered = refused == 0

@@ -29,8 +29,8 @@ func integrationSchema() map[string]*framework.FieldSchema {
 			Description: "When the client secret was generated (RFC 3339 or a date, default: the time of the write).",
 		},
 		"timeout": {Type: framework.TypeDurationSecond, Description: "Time limit for one request, 1s to 1m (default 30s)."},
-		"retry_attempts": intField("How often a request is repeated after a temporary failure, such as 502 or 504, 0 to 10 (default 3). " +
-			"It is never repeated after a 401."),
+		"retry_attempts": intField("How often a request is repeated after a temporary failure, such as 503, 0 to 10 (default 3). " +
+			"It is never repeated after a 401, or after a 502 or 504 that may hide one."),
 		"modules": {
 			Type:        framework.TypeCommaStringSlice,
 			Description: "Finance modules to verify: " + strings.Join(oracle.ModuleCodes(), ", ") + ", or their full names (default GL).",
@@ -184,6 +184,7 @@ func pathIntegrations(b *backend) *framework.Path {
 		"severity":             {Type: framework.TypeString, Description: "Severity of that state."},
 		"password_expiry_time": {Type: framework.TypeTime, Description: "When the password expires by its age; earlier if that age is assumed."},
 		"next_rotation_time":   {Type: framework.TypeTime, Description: "Time of the next automatic rotation. Absent if there is none."},
+		"no_result":            boolField("True if the write repeated the stored password or client secret, and no login has tested it. A warning says why."),
 		"dry_run":              {Type: framework.TypeBool, Description: "True for a dry run, whose response has no version, state or severity."},
 	}
 
@@ -213,7 +214,8 @@ An integration resembles a static role in Vault's LDAP or database engine. A wri
 user first: the engine logs in and reads one row from each selected module. If Oracle rejects
 the login, nothing is stored. To keep the password off the command line, pass it as @FILE. To
 switch to another pod, user or client, add replace_user=true, because the engine then deletes
-the old login.
+the old login. A write that repeats the stored password runs a check, and succeeds whatever
+that finds.
 
     vault write oracle-financials/integrations/gl-prod \
         server_url=https://abcd.fa.us2.oraclecloud.com username=API_USER \

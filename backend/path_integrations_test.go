@@ -138,8 +138,8 @@ func TestWriteWithoutLoginChangeDoesNotLogIn(t *testing.T) {
 	m.Write()
 	before := m.Read("status/gl")
 	m.Sim.Pod().ResetLogs()
-	m.Patch("integrations/gl", map[string]any{"timeout": 5, "policy": "default", "password": mounttest.Password})
-	m.Put("integrations/gl", map[string]any{"retry_attempts": 1})
+	m.Patch("integrations/gl", map[string]any{"timeout": 5, "policy": "default"})
+	m.Put("integrations/gl", map[string]any{"retry_attempts": 1, "password": mounttest.Password, "verify_connection": false})
 	if requests := m.Sim.Pod().Requests(); len(requests) != 0 {
 		t.Errorf("it asked Oracle: %v", requests)
 	}

@@ -54,7 +54,7 @@ func reconcileFields(noun string) map[string]*framework.FieldSchema {
 		"count_reset": {
 			Type: framework.TypeBool,
 			Description: "Confirm that Oracle counts this user's failed logins from 0 again, " +
-				"because the account was unlocked or somebody signed in with the right password. " +
+				"because the account was locked and unlocked, or somebody signed in with the right password. " +
 				"The engine then drops the failed logins that applications reported, and all others from before operator_login_window (default false).",
 		},
 	}
@@ -70,7 +70,7 @@ func pathReconcile(b *backend) *framework.Path {
 
 	fields["dry_run"] = &framework.FieldSchema{
 		Type:        framework.TypeBool,
-		Description: "For release: only test whether the login budgets allow the login (default false).",
+		Description: "For release: only test whether the lockout guard allows the login (default false).",
 	}
 
 	return &framework.Path{
@@ -89,7 +89,7 @@ action=release. The engine then logs in once, which counts against operator_logi
 resumes if Oracle accepts the login. For about an hour after an unlock, Oracle's API can reject
 the right password. The engine then tries once more when unlock_delay is over.
 
-After four failed logins in a row, including those that a proxy reported, a release sends no
+After four failed logins in a row, including those that a proxy reported, no action sends a
 login, and the engine does not try again. Lock and unlock the account or sign in once with
 the right password, then add count_reset=true.
 
@@ -189,7 +189,7 @@ func (b *backend) dryRunRelease(f fields, snapshot account.Snapshot, side accoun
 		snapshot = *snapshot.Standby
 	}
 
-	if decision := b.engine.AllowRelease(snapshot, get(f, "count_reset", false)); decision.Denial != lockout.Allowed {
+	if decision := snapshot.AllowRelease(get(f, "count_reset", false), clock.Now()); decision.Denial != lockout.Allowed {
 		owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: snapshot.Integration.Name}
 		return usererror.New(usererror.LoginHeld, "no login would be sent: %s", wording.DenialTextFor(owner, decision, side))
 	}

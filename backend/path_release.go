@@ -44,9 +44,9 @@ Works like reconcile with action=release for each held integration and fusion di
 the pod. Each login counts against operator_login_budget. Paused integrations are skipped.
 If the lockout guard allows no login for an account, a warning says why, and when it will.
 
-An account whose proxy has left it one attempt is tested only after the pod has accepted
-another user who began to fail at the same time. If there is none, a warning names one user
-whose count has to be reset first.
+The release tests one user at a time until Oracle accepts one, beginning with the fewest failed
+logins. If a login fails before that, it skips the users who have only one attempt left, unless
+you send count_reset=true.
 
     vault write oracle-financials/release server_url=https://abcd.fa.us2.oraclecloud.com
 `,
@@ -86,6 +86,10 @@ func releaseWarnings(r rotation.PodReleaseResult) (warnings []string) {
 		warnings = append(warnings, "no login was accepted for "+ownerListText(r.TestedButHeld)+", and about five failed logins lock an account: "+
 			"before you repeat this command, run `vault read MOUNT/"+r.TestedButHeld[0].StatusPath()+"`")
 	}
+	if len(r.Skipped) > 0 {
+		warnings = append(warnings, "no login was sent for "+ownerListText(r.Skipped)+", because Oracle accepted none, and each has only one attempt left: "+
+			"when the pod accepts logins, repeat this command; if it had no outage, run `vault read MOUNT/"+r.Skipped[0].StatusPath()+"`")
+	}
 	if len(r.ReleasedButCritical) > 0 {
 		warnings = append(warnings, "the hold is lifted for "+ownerListText(r.ReleasedButCritical)+", but a critical problem remains: "+
 			"run `vault read MOUNT/"+r.ReleasedButCritical[0].StatusPath()+"`")
@@ -111,7 +115,7 @@ func deniedLoginWarnings(r rotation.PodReleaseResult) (warnings []string) {
 		var owners []account.PasswordOwner
 		var others []rotation.ReleaseDenial
 		for _, d := range denials {
-			if d.Decision.Denial != first.Decision.Denial || d.Decision.DeniedForReaderFailures != first.Decision.DeniedForReaderFailures {
+			if d.Decision.Denial != first.Decision.Denial {
 				others = append(others, d)
 				continue
 			}
@@ -120,11 +124,9 @@ func deniedLoginWarnings(r rotation.PodReleaseResult) (warnings []string) {
 		}
 
 		// count_reset applies to every held account of the pod, so advise it only if this warning lists all of those accounts.
-		namesAll := len(owners) == len(r.Denials)+len(r.TestedButHeld)+len(r.TimedOut)
+		namesAll := len(owners) == len(r.Denials)+len(r.TestedButHeld)+len(r.TimedOut)+len(r.Skipped)
 		why := wording.DenialTextFor(first.Owner, first.Decision, "")
 		switch {
-		case first.Decision.DeniedForReaderFailures && r.AccountToResetFirst != nil:
-			why = wording.ResetFirstAdvice(*r.AccountToResetFirst, first.Decision)
 		case first.Decision.Denial == lockout.DenyRefusedInARow && namesAll:
 			why = wording.DenialText(first.Decision) + "; after you have done that for each, repeat this command with count_reset=true"
 		case first.Decision.Denial == lockout.DenyRefusedInARow:

@@ -104,8 +104,8 @@ func (b *backend) serve(ctx context.Context, req *logical.Request, path *framewo
 	case err == nil:
 		return withWarnings(answer, unitWarnings(path.Fields, req.Data, sent)), nil
 	case slices.ContainsFunc(secretFields, sent.hasValue):
-		// Writing the stored secret again succeeds without a login, so an error tells the caller that a guessed secret is wrong. A failed
-		// write leaves no audit event, so it is logged.
+		// Writing the stored secret again succeeds even without a login, so an error tells the caller that a guessed secret is wrong. A
+		// failed write leaves no audit event, so it is logged.
 		b.Logger().Info("write with a password failed", "path", req.Path, "actor", parsed.actor)
 		if slices.ContainsFunc(secretFields, func(field string) bool { return fileNameRegexp.MatchString(get(sent, field, "")) }) {
 			err = usererror.WithFileHint(err)

@@ -76,10 +76,11 @@ type Options struct {
 	// Base sends the requests (default: a clone of http.DefaultTransport that speaks only HTTP/1.1). Set it to trust your own certificate
 	// authority or to use a network proxy. If it speaks HTTP/2, set its HTTP2.SendPingTimeout, or a dropped connection stops all requests.
 	Base http.RoundTripper
-	// MaxInFlight is how many requests may wait for a response at the same time (default: 3 with a password, or 2 while Vault does not
+	// MaxInFlight is how many requests may wait for a response at the same time (default: 2 with a password, or 1 while Vault does not
 	// answer; 32 with a token). If a password expires or is changed outside Vault, Oracle refuses every request in flight. About five
-	// refusals, counted across all processes, lock the account. So more than 3 can lock any account with a password, also one of a
-	// pair. Until Oracle has accepted a new credential, the limit starts at one and doubles every two seconds without a response.
+	// refusals, counted across all processes, lock the account. So with 3, the repair needs a reset of Oracle's count, and more can lock any
+	// account with a password, also one of a pair. Until Oracle has accepted a new credential, the limit starts at one and doubles every two
+	// seconds without a response.
 	MaxInFlight int
 	// NoTimeout ignores the credential's Timeout, for requests that may take any time or have their own limit.
 	NoTimeout bool
@@ -141,11 +142,13 @@ type cachedCredential struct {
 	suspects        []string  // paths that have refused the credential; blocked if it proves valid
 
 	phase     phase
-	budget    int // loginBudget, or a smaller MaxInFlight
+	budget    int // loginBudget, or MaxInFlight up to maxLoginBudget
 	charges   charges
 	testBegan time.Time // zero unless a test is running
 	pause     testPause
 	reported  claim // the latest claim that Vault has received
+	// acceptedAt is when an accepted login began that followed failed logins of the engine. It is zero once Vault has heard of it.
+	acceptedAt time.Time
 }
 
 // withheld reports whether the password must not be sent because its state in Vault is rotating, replaced or refused.

@@ -72,7 +72,7 @@ func TestOnlyFusionsAnswerClearsFailedLogins(t *testing.T) {
 					time.Sleep(2 * time.Hour)
 				}
 
-				want := int32(3)
+				want := int32(2)
 				if tc.proves {
 					want = 10
 				}

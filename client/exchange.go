@@ -136,7 +136,7 @@ func (c *Client) exchange(caller context.Context, request *http.Request, l *logi
 
 	// Send the request, and record what it shows. Proof of an accepted login matters only to a test, or after failed logins.
 	response, err := c.options.Base.RoundTrip(outgoing)
-	skipProof := !l.testsCredential && len(l.earlier) == 0
+	skipProof := !l.testsCredential && len(l.earlier) == 0 && l.credential.engineFailures == 0
 	x := evidence.Exchange{
 		Request:   outgoing,
 		Sent:      progress.maybeSent(err),
@@ -194,6 +194,10 @@ func (c *Client) judge(x evidence.Exchange, response *http.Response, sender *evi
 		verdict = evidence.Unknown
 	}
 
+	if err := gatewayError(x.Status); err != nil && byPassword && verdict != evidence.Refused {
+		return outcome{verdict: evidence.Unknown, err: err}
+	}
+
 	// A maintenance or sign-on page is no success. A success need not prove the login: the verdict Nothing is enough, which means that
 	// Oracle counted no failed login.
 	looksSuccessful := x.Status/100 == 2 && !strings.HasPrefix(strings.ToLower(x.ContentType), "text/html")
@@ -203,6 +207,14 @@ func (c *Client) judge(x evidence.Exchange, response *http.Response, sender *evi
 		status:  x.Status,
 		success: looksSuccessful && noFailedLogin,
 	}
+}
+
+// gatewayError returns an error if a gateway has sent the status in place of the pod's response, and otherwise nil.
+func gatewayError(status int) error {
+	if !evidence.GatewayLostResponse(status) {
+		return nil
+	}
+	return fmt.Errorf("a gateway answered with the status %d", status)
 }
 
 // end records the outcome of a login.

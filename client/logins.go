@@ -6,9 +6,11 @@ import (
 )
 
 const (
-	// loginBudget is how many logins a Client spends on requests without proof that the password is valid. Oracle locks an account at
-	// the fifth failed login in a row, and the fourth is for a check by the engine or a test by the Client.
-	loginBudget = 3
+	// loginBudget is how many logins a Client spends on requests by default, without proof that the password is valid. Oracle locks an account
+	// at the fifth failed login in a row. The third is for a check by the engine or a test by the Client, and the fourth for the repair.
+	loginBudget = 2
+	// maxLoginBudget is the budget of a Client with a higher MaxInFlight. Its check or test leaves no attempt for the repair.
+	maxLoginBudget = 3
 	// maxCharges limits the failed logins of one kind that a Client remembers. Tokens and unanswered tests have no budget.
 	maxCharges = 32
 )
@@ -50,8 +52,11 @@ func (cs charges) count(kinds chargeKind) (n int) {
 
 func (cs charges) has(kinds chargeKind) bool { return cs.count(kinds) > 0 }
 
-func (cs charges) hasTest(kinds chargeKind) bool {
-	return slices.ContainsFunc(cs, func(c *charge) bool { return c.testsCredential && c.kind&kinds != 0 })
+func (cs charges) hasTest(kinds chargeKind) bool { return len(cs.tests(kinds)) > 0 }
+
+// tests returns a new list with the Client's own tests of the given kinds.
+func (cs charges) tests(kinds chargeKind) charges {
+	return slices.DeleteFunc(cs.only(kinds), func(c *charge) bool { return !c.testsCredential })
 }
 
 // only returns a new list with the charges of the given kinds.
@@ -107,6 +112,7 @@ type login struct {
 	cached     *cachedCredential
 	credential Credential
 	path       string // the URL path, or "" for a test
+	began      time.Time
 	// earlier are the logins that had failed when this one began. Its acceptance clears only those, because a report that Oracle
 	// accepted an hour ago says nothing about a password that was changed since.
 	earlier charges
@@ -125,6 +131,7 @@ func (cc *cachedCredential) begin(path string, now time.Time) *login {
 		cached:     cc,
 		credential: cc.Credential,
 		path:       path,
+		began:      now,
 		earlier:    cc.charges.only(failed | byEngine),
 	}
 }
@@ -142,8 +149,13 @@ func (cc *cachedCredential) blocked(most int) bool {
 	}
 
 	taken := cc.charges.count(failed) + min(cc.charges.count(byEngine), cc.budget-1)
-	if cc.phase == phaseOpen && !cc.charges.has(answered) {
-		taken = min(taken, most-1) // lost answers alone must not stop a Client whose tests prove nothing
+
+	// Lost answers alone must not stop a Client whose tests are slow, or prove nothing.
+	if !cc.charges.has(answered) {
+		taken -= len(cc.charges.tests(unanswered))
+		if cc.phase == phaseOpen {
+			taken = min(taken, most-1)
+		}
 	}
 	return taken > 0 && taken+cc.charges.count(inFlight) >= most
 }

@@ -15,7 +15,7 @@ import (
 //	event                                   open      doubted   silent    suspect   refused
 //	an answer is unclear                    doubted   -         -         -         -
 //	a caller leaves a sent request          doubted   -         -         -         -
-//	a request ends without an answer        silent    silent    -         -         -
+//	a request ends without an answer (4)    silent    silent    -         -         -
 //	a request is refused (1)                suspect   suspect   suspect   -         -
 //	a request or late test is accepted (2)  -         open      open      -         -
 //	a test's login ends without an answer   silent    silent    -         silent(3) -
@@ -28,6 +28,7 @@ import (
 //	(1) The phase is only doubted if the path is already held, or if a SOAP service refuses a token.
 //	(2) If another login has failed since this one began, the phase is doubted or silent for that login.
 //	(3) The phase stays suspect if failed logins have used up the budget.
+//	(4) A gateway's 502 or 504 is no answer.
 //
 // The paths that refused a request are held when the phase suspect ends. A token is never silent, and only a refusal makes it doubted,
 // because nothing else suggests that Oracle counts it. Another credential starts in its own phase; see inherit. A failed ping changes no
@@ -66,8 +67,10 @@ func (c *Client) record(l *login, o outcome, now time.Time) {
 	// The login stays charged only if Oracle has counted it as failed, or may have.
 	switch {
 	case o.verdict == evidence.Refused:
+		cc.acceptedAt = time.Time{}
 		c.refuse(l, o.status, now)
 	case o.verdict == evidence.Unknown && !cc.byToken():
+		cc.acceptedAt = time.Time{}
 		cc.doubt(l, o, now)
 	default:
 		cc.charges.remove(l.charge)
@@ -76,6 +79,7 @@ func (c *Client) record(l *login, o outcome, now time.Time) {
 	// After a refusal only a timely test proves the credential. A late success does not outweigh the refusal.
 	if o.verdict == evidence.Accepted && (endsTest || !cc.refused()) {
 		c.accept(cc, l.earlier, now)
+		cc.noteAccepted(l)
 	}
 
 	// A path that has given an application a success is no longer held.
@@ -238,8 +242,8 @@ func (c *Client) inherit(next *cachedCredential, now time.Time) {
 
 		// The engine does not take an earlier password's test from its own budget, and keeps only the highest count of all Clients.
 		// So count the logins that other Clients may have spent too, or the engine would have one login too many.
-		if old.lastTestRefused() {
-			next.charges.add(loginBudget-next.charges.count(failed), refused, old.charges.latest(answered))
+		if old.spent() && old.charges[old.budget:].hasTest(refused) {
+			next.charges.add(maxLoginBudget-next.charges.count(failed), refused, old.charges.latest(answered))
 		}
 	}
 

@@ -89,7 +89,7 @@ func TestPhaseTransitions(t *testing.T) {
 // clientIn returns a Client in the given phase, with the failed login that leads there. It is closed, so that it starts no read or test.
 func clientIn(t *testing.T, p phase) *Client {
 	t.Helper()
-	c, err := New(Options{Vault: verifyingVault{}, Path: "creds/gl"})
+	c, err := New(Options{Vault: verifyingVault{}, Path: "creds/gl", MaxInFlight: maxLoginBudget})
 	if err != nil {
 		t.Fatal(err)
 	}

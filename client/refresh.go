@@ -225,9 +225,7 @@ func (c *Client) read(ctx context.Context, arguments url.Values, r report, usabl
 
 	// Vault has received the report, which matters only while it is about the cached credential.
 	if cc := c.cached; err == nil && cc == r.cached {
-		if r.informs() {
-			cc.reported = r.claim
-		}
+		cc.noteDelivered(r)
 		if updated && cc.state == stateVerified {
 			cc.reported = claim{} // the check has cleared the reported logins
 			c.accept(cc, r.earlier, now)
@@ -280,7 +278,7 @@ func (c *Client) update(got Credential, began, now time.Time) bool {
 func (c *Client) replace(got Credential, began, now time.Time) {
 	next := &cachedCredential{budget: loginBudget, replacesRefused: c.cached.refused() && got.renews(c.cached.Credential)}
 	if c.options.MaxInFlight > 0 && !got.byToken() { // a smaller limit leaves the other logins to other processes
-		next.budget = min(c.options.MaxInFlight, loginBudget)
+		next.budget = min(c.options.MaxInFlight, maxLoginBudget)
 	}
 	next.update(got, began, now)
 	c.inherit(next, now)

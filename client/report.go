@@ -15,7 +15,7 @@ import (
 //	refused_version  the password's version, if Oracle has refused it
 //	doubted_version  the same, if Oracle has not
 //	refused_logins   how many logins the engine should count, including those in flight
-//	refused_age      the seconds since a login last failed
+//	refused_age      the seconds since a login last failed, or since the accepted one began
 //	test_result      what the Client has found out itself
 //
 // Unless a check has succeeded since the last failure, the engine acts on the report as the constructors below say. It keeps the highest
@@ -42,7 +42,7 @@ const (
 type claim struct {
 	field, result string
 	failures      int       // the failed logins that the engine should count
-	latest        time.Time // when a login last failed
+	latest        time.Time // when a login last failed, or when the accepted one began
 }
 
 // claim returns what the next read of Vault should say. The first case that matches decides.
@@ -52,7 +52,7 @@ func (cc *cachedCredential) claim() claim {
 		return claim{}
 	case cc.charges.hasTest(inFlight): // a check beside a test could be one login too many
 		return claim{}
-	case cc.lastTestRefused() && cc.failedSinceReport() && cc.state.sendable():
+	case cc.charges.hasTest(refused) && cc.state.sendable():
 		return cc.refusedTestClaim()
 	case cc.refused(), cc.charges.has(refused), cc.checkRefusedToo():
 		return cc.refusalClaim()
@@ -60,7 +60,7 @@ func (cc *cachedCredential) claim() claim {
 		return cc.inconclusiveTestClaim()
 	case cc.unclearAnswersSpentBudget():
 		return cc.lastLoginClaim()
-	case cc.reportCleared():
+	case cc.reportCleared(), !cc.acceptedAt.IsZero():
 		return cc.acceptedClaim()
 	case cc.charges.has(failed):
 		return cc.inquiryClaim()
@@ -69,19 +69,9 @@ func (cc *cachedCredential) claim() claim {
 	return claim{}
 }
 
-// lastTestRefused reports whether Oracle has refused a test beyond the budget.
-func (cc *cachedCredential) lastTestRefused() bool {
-	return cc.spent() && cc.charges[cc.budget:].hasTest(refused)
-}
-
-// failedSinceReport reports whether the failed logins differ from the latest report, in their number or by a later failure.
-func (cc *cachedCredential) failedSinceReport() bool {
-	return cc.charges.count(failed) != cc.reported.failures || cc.charges.latest(failed).After(cc.reported.latest)
-}
-
-// refusedTestClaim returns the claim that a test has used the last login before a lock, so that a check could lock the account. The engine
-// takes the test from its own budget, and may do so again for a repeat, so the Client repeats the claim only after another failure. The
-// claim is not made for a password that is rotating, replaced or refused: the engine does not check it, and a rotation needs its logins.
+// refusedTestClaim returns the claim that Oracle has refused a test, which takes the place of a check, also while checks are paused. The
+// engine takes the test from its own budget, so the Client claims each test once. The claim is not made for a password that is rotating,
+// replaced or refused: the engine does not check it, and a rotation needs its logins.
 func (cc *cachedCredential) refusedTestClaim() claim {
 	return cc.newClaim(refusedVersion, resultRefused, cc.charges.count(failed))
 }
@@ -125,10 +115,19 @@ func (cc *cachedCredential) reportCleared() bool {
 	return cc.reported.failures > 0 && !cc.charges.has(unclear)
 }
 
-// acceptedClaim returns the claim that Oracle has accepted a login since the report, which resets Oracle's count. The engine forgets the
-// reported logins, so that they limit neither itself nor a Client that starts. It checks nothing.
+// acceptedClaim returns the claim that Oracle has accepted a login since the report or since the engine's failed logins, which resets Oracle's
+// count. The engine forgets those logins, so that they limit neither itself nor a Client that starts. It checks nothing.
 func (cc *cachedCredential) acceptedClaim() claim {
-	return cc.newClaim(doubtedVersion, resultAccepted, 0)
+	return claim{field: doubtedVersion, result: resultAccepted, latest: cmp.Or(cc.acceptedAt, cc.charges.latest(failed))}
+}
+
+// noteAccepted makes a report due if Oracle has accepted a login that followed failed logins of the engine. While Vault goes on showing
+// those, as for a check that hangs, a busy Client repeats the report at most every slowPoll.
+func (cc *cachedCredential) noteAccepted(l *login) {
+	isNews := l.earlier.has(byEngine) || l.began.Sub(cc.reported.latest) >= slowPoll
+	if l.credential.engineFailures > 0 && isNews && !cc.charges.has(failed) {
+		cc.acceptedAt = l.began
+	}
 }
 
 // inquiryClaim returns the claim that only asks whether a check has succeeded since the last failure, which would save a test. The engine
@@ -180,6 +179,20 @@ type report struct {
 	claim
 	cached  *cachedCredential
 	earlier charges // the failed logins that the answer verified clears
+}
+
+// noteDelivered records that Vault has received a report, so that the engine counts nothing twice.
+func (cc *cachedCredential) noteDelivered(r report) {
+	if r.informs() {
+		cc.reported = r.claim
+	}
+
+	switch {
+	case r.result == resultAccepted && r.latest.Equal(cc.acceptedAt):
+		cc.acceptedAt = time.Time{}
+	case r.result == resultRefused: // the test now counts among the engine's logins
+		cc.charges.remove(r.earlier.tests(refused)...)
+	}
 }
 
 // addReport adds the current claim to the query of a read, and returns it.

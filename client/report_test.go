@@ -52,17 +52,17 @@ func TestClaimsInTheQuery(t *testing.T) {
 
 		// A refusal.
 		{
-			name: "the refused test has been reported", phase: phaseRefused, logins: lastTestRefused,
-			reported: claim{failures: 4, latest: failedAt},
-			want:     "refused_version=7&refused_logins=4&refused_age=5",
+			name: "the refused test has been reported", phase: phaseRefused, logins: logins{refused, refused, byEngine},
+			reported: claim{failures: 3, latest: failedAt},
+			want:     "refused_version=7&refused_logins=2&refused_age=5",
 		},
 		{
 			name: "the last test is refused during a rotation", phase: phaseRefused, state: stateRotating, logins: lastTestRefused,
 			want: "refused_version=7&refused_logins=4&refused_age=5",
 		},
 		{
-			name: "a test within the budget is refused", phase: phaseRefused, logins: logins{refused, refused, refused | byTest},
-			want: "refused_version=7&refused_logins=3&refused_age=5",
+			name: "a test within the budget is refused", phase: phaseRefused, logins: logins{refused, refused | byTest},
+			want: "refused_version=7&refused_logins=2&refused_age=5&test_result=refused",
 		},
 		{
 			name: "the test beyond the budget is lost", phase: phaseSuspect, logins: logins{refused, refused, refused, lost | byTest},

@@ -70,7 +70,7 @@ func (cc *cachedCredential) wantsTest(path string, now time.Time) bool {
 		return true
 	case phaseSuspect:
 		if slices.Contains(cc.suspects, path) { // this path is held even if the credential is valid, so the engine gets time to check
-			return cc.engineCountsTests && len(cc.charges) < loginBudget && now.Sub(cc.refusedAt) >= verdictWait
+			return cc.engineCountsTests && len(cc.charges) < maxLoginBudget && now.Sub(cc.refusedAt) >= verdictWait
 		}
 		return path != ""
 	default:
@@ -83,14 +83,14 @@ func (cc *cachedCredential) mayTest(lastGood string, now time.Time) bool {
 	if cc.exhausted() || cc.awaitsEngine(now) {
 		return false
 	}
-	if cc.byToken() || cc.phase != phaseSuspect || cc.charges.count(failed|inFlight) < loginBudget {
+	if cc.byToken() || cc.phase != phaseSuspect || cc.charges.count(failed|inFlight) < maxLoginBudget {
 		return true
 	}
 
 	// The test would be the last login before a lock. Leave that to the engine if it would not hear of the test, or if a service that
 	// worked refuses every request, so that the test would probably fail too.
 	worked := slices.ContainsFunc(cc.suspects, func(path string) bool { return serviceOf(path) == serviceOf(lastGood) })
-	othersPassed := cc.charges.count(failed) < loginBudget && now.Sub(cc.refusedAt) >= refusalTime
+	othersPassed := cc.charges.count(failed) < maxLoginBudget && now.Sub(cc.refusedAt) >= refusalTime
 	return cc.engineCountsTests && (!worked || othersPassed)
 }
 
@@ -177,7 +177,7 @@ func (cc *cachedCredential) testURL() *url.URL {
 	}
 }
 
-// ping sends a GET without the credential, so that no login is spent on a pod that is down. Any response is a success.
+// ping sends a GET without the credential, so that no login is spent on a pod that is down. Any response of the pod is a success.
 func (c *Client) ping(address *url.URL) (err error) {
 	defer func() {
 		if recover() != nil { // no caller can recover in this goroutine
@@ -193,10 +193,11 @@ func (c *Client) ping(address *url.URL) (err error) {
 	defer cancel()
 
 	response, err := c.options.Base.RoundTrip(newGet(ctx, address)) //nolint:bodyclose // drain closes it
-	if err == nil {
-		drain(response.Body)
+	if err != nil {
+		return err
 	}
-	return err
+	drain(response.Body)
+	return gatewayError(response.StatusCode)
 }
 
 // logIn sends the login of a test. Like every login, it ends in c.record.

@@ -154,7 +154,7 @@ func TestWaitingRequestKeepsItsRetry(t *testing.T) {
 		}
 		running.Wait()
 
-		if got := o.logins()[1:]; statuses[200] != 2 || statuses[401] != 1 || !slices.Equal(got, []int{1, 1, 1, 2, 3, 3}) {
+		if got := o.logins()[1:]; statuses[200] != 2 || statuses[401] != 1 || !slices.Equal(got, []int{1, 1, 2, 3, 3}) {
 			t.Errorf("statuses %v after logins with the versions %v", statuses, got)
 		}
 	})
@@ -335,7 +335,7 @@ func TestConcurrentRequestsSurviveRotation(t *testing.T) {
 				concurrently(t, 100, func() { wantStatus(t, c, 200) })
 				want := max(maxInFlight, 1)
 				if maxInFlight == 0 {
-					want = 3
+					want = 2
 				}
 
 				if got := o.refused[password(1)]; got != want || o.refused[password(2)] != 0 {
@@ -377,7 +377,7 @@ func TestUnverifiedCredentialAllowsOneRequestAtATime(t *testing.T) {
 // Other responses leave the credential unverified, so requests still go one at a time. They do not mark it as refused.
 func TestOnlySuccessProvesACredential(t *testing.T) {
 	t.Parallel()
-	for status, want := range map[int]int{200: 3, 201: 3, 302: 1, 404: 1, 503: 1} {
+	for status, want := range map[int]int{200: 2, 201: 2, 302: 1, 404: 1, 503: 1} {
 		synctest.Test(t, func(t *testing.T) {
 			v, o := newPasswordVault(1), newPasswordPod(1)
 			o.delay, o.status = time.Second, status

@@ -181,9 +181,9 @@ func TestLostTestsAfterARefusalStopUntilForgive(t *testing.T) {
 		})
 
 		_, _ = get(t, c, server+"/closed")
-		for range 3 {
-			if _, err := get(t, c, server+"/x"); !errors.Is(err, client.ErrRefused) || logins.Load() != 4 {
-				t.Errorf("got %v after %d logins, want ErrRefused after 4", err, logins.Load())
+		for _, want := range []int32{2, 3, 3, 3} {
+			if _, err := get(t, c, server+"/x"); !errors.Is(err, client.ErrRefused) || logins.Load() != want {
+				t.Errorf("got %v after %d logins, want ErrRefused after %d", err, logins.Load(), want)
 			}
 			time.Sleep(time.Hour)
 		}
@@ -243,8 +243,8 @@ func TestOldSuccessClearsNoLaterFailure(t *testing.T) {
 			time.Sleep(time.Minute)
 		}
 
-		if failed.Load() != 3 {
-			t.Errorf("%d logins failed after the report began, want 3", failed.Load())
+		if failed.Load() != 2 {
+			t.Errorf("%d logins failed after the report began, want 2", failed.Load())
 		}
 	})
 }

@@ -131,7 +131,8 @@ func TestAnswers(t *testing.T) {
 			want: answer(oracle.Unavailable, 500, "Internal Server Error"), logins: 2,
 		},
 		"501":             {pod: status(oraclesim.Fault{Status: 501}), want: answer(oracle.Unavailable, 501, ""), logins: 1},
-		"502 with a page": {pod: status(oraclesim.Fault{Status: 502, Body: "html"}), want: answer(oracle.Unavailable, 502, "502 Bad Gateway"), logins: 2},
+		"502 with a page": {pod: status(oraclesim.Fault{Status: 502, Body: "html"}), want: lostByGateway(502, "502 Bad Gateway"), logins: 1},
+		"504":             {pod: status(oraclesim.Fault{Status: 504}), want: lostByGateway(504, ""), logins: 1},
 		"503 with a page": {
 			pod:  status(oraclesim.Fault{Status: 503, Body: "html", RetryAfter: "0"}),
 			want: answer(oracle.Unavailable, 503, "503 Service Unavailable"), logins: 2,

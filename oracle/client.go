@@ -62,7 +62,7 @@ func (c *Client) Ping(ctx context.Context, endpoint Endpoint) Answer {
 		ping.pathAndQuery = fusionUsersPath
 		ping.accept = acceptSCIM
 	}
-	return c.doPastStray403(ctx, endpoint, ping)
+	return c.doPastStray403(ctx, endpoint, ping).withoutGatewayResponse()
 }
 
 // probeRequest returns a request for resource, a path and query under /fscmRestApi/resources/.

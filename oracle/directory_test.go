@@ -107,6 +107,10 @@ func answered(outcome oracle.Outcome, status int, words string) oracle.Answer {
 	return oracle.Answer{Outcome: outcome, Delivery: oracle.Answered, HTTPStatus: status, Detail: words}
 }
 
+func lostByGateway(status int, words string) oracle.Answer {
+	return oracle.Answer{Outcome: oracle.Unavailable, Delivery: oracle.Unanswered, HTTPStatus: status, Detail: words}
+}
+
 func notSent(outcome oracle.Outcome, words string) oracle.Answer {
 	return oracle.Answer{Outcome: outcome, Delivery: oracle.NotSent, Detail: words}
 }

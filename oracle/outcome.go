@@ -6,6 +6,8 @@ import (
 	"net/http"
 	"strings"
 	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/evidence"
 )
 
 // An Outcome is one of a fixed set of request results. Callers branch on it, never on message text.
@@ -62,7 +64,7 @@ type Delivery string
 const (
 	// NotSent means that nothing was sent, for example because DNS, TCP or TLS failed.
 	NotSent Delivery = "not_sent"
-	// Unanswered means that the request may have reached Oracle, but no HTTP status came back from it.
+	// Unanswered means that the request may have reached Oracle, but no HTTP status came back from it. A gateway may have sent one.
 	Unanswered Delivery = "unanswered"
 	// Answered means that an HTTP status came back.
 	Answered Delivery = "answered"
@@ -125,6 +127,14 @@ func looksLikeHTML(header http.Header, body []byte) bool {
 	media, _, _ := mime.ParseMediaType(header.Get("Content-Type"))
 	text := bytes.TrimSpace(bytes.TrimPrefix(body, []byte("\ufeff")))
 	return media == "text/html" || media == "application/xhtml+xml" || bytes.HasPrefix(text, []byte("<"))
+}
+
+// withoutGatewayResponse returns the answer as unanswered if a gateway has sent it in place of the pod's response.
+func (a Answer) withoutGatewayResponse() Answer {
+	if evidence.GatewayLostResponse(a.HTTPStatus) {
+		a.Delivery = Unanswered
+	}
+	return a
 }
 
 // Throttled reports whether the answer is a 429.

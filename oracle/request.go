@@ -42,6 +42,13 @@ type request struct {
 	override func(response reply, outcome Outcome) Outcome
 	// yieldsSecret is set if a successful response contains a secret. An unrecognized 2xx body is then left out of messages.
 	yieldsSecret bool
+	// loginProved is set if Oracle has just accepted the same password, so that a gateway's error cannot hide a refusal.
+	loginProved bool
+}
+
+// testsPodLogin reports whether the request is a login to a pod that no response has proved yet.
+func (r request) testsPodLogin() bool {
+	return r.auth.isLogin() && !r.auth.isOAuthClient && !r.loginProved
 }
 
 // A reply is a raw HTTP response.
@@ -105,7 +112,7 @@ func (c *Client) do(ctx context.Context, endpoint Endpoint, req request) Answer 
 
 	// trip records whether the last attempt connected and got a status. That decides whether to retry, and how to report a failure.
 	trip := &attemptTrackingTransport{next: transport}
-	retry := &requestRetryState{trip: trip, isLogin: req.auth.isLogin(), noJitter: c.NoJitter}
+	retry := &requestRetryState{trip: trip, isLogin: req.auth.isLogin(), testsPodLogin: req.testsPodLogin(), noJitter: c.NoJitter}
 	sender := &retryablehttp.Client{
 		HTTPClient: &http.Client{
 			Transport: trip,
@@ -125,7 +132,12 @@ func (c *Client) do(ctx context.Context, endpoint Endpoint, req request) Answer 
 	if response == nil {
 		return transportFailure(err, trip, req.auth)
 	}
-	return req.read(response)
+
+	answer := req.read(response)
+	if req.testsPodLogin() {
+		return answer.withoutGatewayResponse()
+	}
+	return answer
 }
 
 // buildHTTPRequest builds the HTTP request, which all attempts share.

@@ -13,15 +13,17 @@ import (
 	"github.com/hashicorp/go-retryablehttp"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/evidence"
 	"vault-plugin-secrets-oracle-financials/internal/netproxy"
 )
 
 type requestRetryState struct {
-	trip         *attemptTrackingTransport
-	isLogin      bool // the request carries a password or a client's secret
-	noJitter     bool
-	attemptsMade int
-	nextDelay    time.Duration
+	trip          *attemptTrackingTransport
+	isLogin       bool // the request carries a password or a client's secret
+	testsPodLogin bool // see request.testsPodLogin
+	noJitter      bool
+	attemptsMade  int
+	nextDelay     time.Duration
 }
 
 // shouldRetry implements retryablehttp.CheckRetry. It declines a retry that would start after the deadline, because the current response
@@ -34,6 +36,9 @@ func (r *requestRetryState) shouldRetry(ctx context.Context, response *http.Resp
 	}
 	if err != nil {
 		return r.isRetryable(err), nil
+	}
+	if r.testsPodLogin && evidence.GatewayLostResponse(response.StatusCode) {
+		return false, nil
 	}
 	return response.StatusCode == http.StatusTooManyRequests ||
 		(response.StatusCode >= http.StatusInternalServerError && response.StatusCode != http.StatusNotImplemented), nil

@@ -172,9 +172,9 @@ func TestSetPasswordAnswers(t *testing.T) {
 		"499":                  {body(499, "", ""), not, unproved, answered(odd, 499, "")},
 		"500":                  {json(500, `{"detail":"Internal."}`), unsure, unproved, answered(oracle.Unavailable, 500, "Internal.")},
 		"501":                  {body(501, "", ""), unsure, unproved, answered(oracle.Unavailable, 501, "")},
-		"502 with the user":    {json(502, whole), unsure, unproved, answered(oracle.Unavailable, 502, "Clerk")},
+		"502 with the user":    {json(502, whole), unsure, oracle.LoginUnanswered, lostByGateway(502, "Clerk")},
 		"503 with Retry-After": {retryAfter("0", 503), unsure, unproved, answered(oracle.Unavailable, 503, "")},
-		"504 with a page":      {body(504, "text/html", page), unsure, unproved, answered(oracle.Unavailable, 504, "Blocked")},
+		"504 with a page":      {body(504, "text/html", page), unsure, oracle.LoginUnanswered, lostByGateway(504, "Blocked")},
 		"no response": {
 			hijacked(""), unsure, oracle.LoginUnanswered,
 			oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.Unanswered, Detail: "EOF"},
@@ -196,6 +196,9 @@ func TestSetPasswordAnswers(t *testing.T) {
 				login, answer := test.login, test.answer
 				if kind == oracle.IdentityDomain {
 					login = accepted
+					if answer.HTTPStatus != 0 { // a token is no login, so no gateway can hide its refusal
+						answer.Delivery = oracle.Answered
+					}
 					if answer.Outcome == oracle.Refused { // the token is new, so the client lacks an app role
 						answer.Outcome = oracle.Forbidden
 					}

@@ -73,8 +73,10 @@ func (c *Client) SurveyByToken(ctx context.Context, endpoint Endpoint, token sec
 func (c *Client) survey(ctx context.Context, endpoint Endpoint, auth credential, modules []ModuleProbes) SurveyResult {
 	s := moduleSurvey{
 		findings: SurveyResult{Login: LoginUnproved},
-		ask: func(resource string) Answer {
-			return c.do(ctx, endpoint, probeRequest(auth, resource))
+		ask: func(resource string, loginProved bool) Answer {
+			probe := probeRequest(auth, resource)
+			probe.loginProved = loginProved
+			return c.do(ctx, endpoint, probe)
 		},
 	}
 
@@ -88,7 +90,7 @@ func (c *Client) survey(ctx context.Context, endpoint Endpoint, auth credential,
 
 // A moduleSurvey holds the state of one call of Survey.
 type moduleSurvey struct {
-	ask                func(resource string) Answer
+	ask                func(resource string, loginProved bool) Answer
 	findings           SurveyResult
 	ended              bool
 	sawInconclusive403 bool
@@ -198,12 +200,12 @@ func shouldTryNextProbe(answer Answer) bool {
 
 // probeAndUpdateResult sends one request, updates the login result from its answer, and ends the survey if necessary.
 func (s *moduleSurvey) probeAndUpdateResult(resource string) Answer {
-	answer := s.ask(resource)
+	accepted := s.findings.Login == LoginAccepted
+	answer := s.ask(resource, accepted)
 	s.findings.Cause = answer
 	s.findings.CauseProbe = resource
 	s.sawInconclusive403 = s.sawInconclusive403 || isInconclusive403(answer)
 
-	accepted := s.findings.Login == LoginAccepted
 	switch result := loginResultOf(answer, false); {
 	case result == LoginUnproved:
 		// A public resource, such as the REST catalogue, answers 200 without proving the login. If the survey went on to such a resource

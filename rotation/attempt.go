@@ -24,9 +24,8 @@ type Attempt struct {
 	Permit            sweep.Permit                                  // optional; held while requests are sent
 	DirectoryID       string                                        // the ID of the directory that Lookup queries, or empty
 	Lookup            LookupFunc                                    // nil without a directory
-	// Release means that the login is an operator's release, whose password Oracle may have refused already. The guard then denies the
-	// login if one more refusal could lock the account.
-	Release bool
+	// Rotation is the rotation whose new password is sent, or zero for any other password.
+	Rotation account.RotationProgress
 	// TokenKind says whether a token comes from a signer or a client secret, which selects the guard's rule for sending it.
 	// SkipChargeIfRefused means that a refusal of the token is not charged, because it verifies a new client secret, whose user may not exist yet.
 	TokenKind           account.LoginKind

@@ -164,7 +164,6 @@ func (e *Engine) attemptForCheck(req CheckRequest, s account.Snapshot, credentia
 
 	return Attempt{
 		Kind:              kind,
-		Release:           req.Trigger == TriggerRelease,
 		Subject:           s.Integration.Subject(),
 		IntegrationID:     s.Integration.ID,
 		CredentialVersion: s.Integration.CredentialVersion,

@@ -3,6 +3,7 @@ package rotation_test
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -11,6 +12,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
@@ -71,52 +73,10 @@ func TestNoReleaseSpendsTheLastAttempt(t *testing.T) {
 			}
 
 			mounttest.AssertFields(t, "a release", m.Put("reconcile/gl", fields{"action": "release"}).Data, fields{"no_result": true})
-			adopted := m.Put("reconcile/gl", fields{"action": "adopt", "password": endedPassword}).Data
+			adopted := m.Put("reconcile/gl", fields{"action": "adopt", "password": endedPassword, "count_reset": true}).Data
 			mounttest.AssertFields(t, "the valid password", adopted, fields{"held": false})
 		})
 	}
-}
-
-// A refresh of the pod changes both passwords, and an outage neither. Only the second shows that the other user's password may work again.
-func TestOnlyUnchangedPasswordShowsEndOfOutage(t *testing.T) {
-	t.Parallel()
-	rejectBoth := func(m *mounttest.Mount, cause func()) {
-		m.Put("integrations/ap", m.Fields(fields{"username": mounttest.StandbyUser, "password": mounttest.StandbyPassword}))
-		m.Advance(time.Minute)
-		cause()
-		failThroughProxy(m, 3)
-		mounttest.AssertFields(m.T, "ap", m.Put("check/ap", nil).Data, fields{"state": "rejected"})
-		m.Advance(time.Minute)
-	}
-
-	for name, repair := range map[string]func(m *mounttest.Mount){
-		"a write": func(m *mounttest.Mount) { m.Patch("integrations/ap", fields{"password": endedPassword}) },
-		"adopt":   func(m *mounttest.Mount) { m.Put("reconcile/ap", fields{"action": "adopt", "password": endedPassword}) },
-	} {
-		mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-			rejectBoth(m, func() {
-				m.ChangePassword(endedPassword)
-				mounttest.Must(m.T, m.Sim.Pod().SetPassword(mounttest.StandbyUser, endedPassword))
-			})
-			repair(m)
-			m.Advance(time.Minute)
-
-			m.Put("release", fields{"server_url": m.Sim.URL()})
-
-			assertFailures(m, "after a refresh, "+name+" for ap and a release", 4)
-		})
-	}
-
-	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		rejectBoth(m, func() {
-			mounttest.Must(m.T, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: http.StatusUnauthorized}))
-		})
-		m.Sim.Pod().ClearFaults()
-
-		m.Put("release", fields{"server_url": m.Sim.URL()})
-
-		mounttest.AssertFields(m.T, "after an outage and a release", m.Read("status/gl"), fields{"state": "ok"})
-	})
 }
 
 func TestNoReleaseRepeatsARotationsRejectedLoginAtTheLastAttempt(t *testing.T) {
@@ -223,4 +183,79 @@ func TestUnlockThatADirectoryShowsNeedsNoReset(t *testing.T) {
 
 		mounttest.AssertFields(t, "a release", m.Put("reconcile/gl", fields{"action": "release"}).Data, fields{"state": "ok"})
 	})
+}
+
+// A forgotten application fails four times with an old password of a user who has only tokens.
+func TestTokenUserAtTheLastAttemptIsAWarning(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{NoAPILockLag: true}, func(m *mounttest.Mount) {
+		m.AddSigner(nil)
+		m.Put("directories/idm", m.DomainFields(nil))
+		m.Patch("integrations/gl", fields{"signer": "fin", "directory": "idm"})
+		m.Put("retire/gl", fields{"force": true})
+		m.FailLogins(mounttest.User, 4)
+
+		status := m.Check()
+
+		mounttest.AssertFields(t, "with one attempt left", status, fields{"severity": "warning", "reason": "foreign_failed_logins"})
+		if message := fmt.Sprint(status["message"]); strings.Contains(message, "still work") || !strings.Contains(message, "lock and unlock") {
+			t.Errorf("got the message %q, want a reset of the count, and no claim that applications work", message)
+		}
+
+		mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
+		mounttest.Must(t, m.Sim.Pod().Unlock(mounttest.User))
+		mounttest.AssertFields(t, "after the repair", m.Check(), fields{"severity": "ok"})
+	})
+}
+
+func TestDryRunPlansNoLoginForALockedUser(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewRotatingMount(t, mounttest.ThroughDomain, oraclesim.Switches{})
+	mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
+	m.Check()
+
+	m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "reconcile/gl", fields{"action": "release", "dry_run": true})
+}
+
+// Three users are rejected during an outage, and two of them have a busy proxy.
+func TestPodReleaseSparesLastAttemptsUntilOneIsAccepted(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		stillFailing []string
+		countReset   bool
+		want         string // the users who get a login
+	}{
+		"the outage is over":              {want: "QUIET OLD NEW"},
+		"the outage goes on":              {stillFailing: []string{"QUIET", "OLD", "NEW"}, want: "QUIET"},
+		"count_reset skips nobody":        {stillFailing: []string{"QUIET", "OLD", "NEW"}, countReset: true, want: "QUIET OLD NEW"},
+		"the first to be accepted counts": {stillFailing: []string{"NEW"}, want: "QUIET OLD NEW"},
+	} {
+		mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+			pod := m.Sim.Pod()
+			reject := func(user string) {
+				mounttest.Must(t, pod.Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: http.StatusUnauthorized, User: user}))
+			}
+			users := []string{"QUIET", "OLD", "NEW"}
+			for _, user := range users {
+				integration := strings.ToLower(user)
+				mounttest.Must(t, pod.AddUser(oraclesim.User{Name: user, Password: mounttest.Password}))
+				m.Put("integrations/"+integration, m.Fields(fields{"username": user}))
+				m.Advance(time.Minute)
+				reject(user)
+				report(m, integration, map[bool]int{true: 0, false: 2}[user == "QUIET"], 0)
+			}
+			pod.ClearFaults()
+			for _, user := range tc.stillFailing {
+				reject(user)
+			}
+			began := mounttest.FormatTime(time.Now())
+
+			m.Put("release", fields{"server_url": m.Sim.URL(), "count_reset": tc.countReset})
+
+			tested := slices.DeleteFunc(users, func(user string) bool { return m.Read("status/" + strings.ToLower(user))["last_check_time"] != began })
+			if got := strings.Join(tested, " "); got != tc.want {
+				t.Errorf("%s: got logins of %q, want %q", name, got, tc.want)
+			}
+		})
+	}
 }

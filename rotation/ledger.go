@@ -83,8 +83,6 @@ func (v *Verifier) RecordUnverifiedPassword(ctx context.Context, user account.ID
 // RecordCountReset records an operator's statement that Oracle has reset a user's count of failed logins.
 func (v *Verifier) RecordCountReset(ctx context.Context, user account.ID, policy account.Policy) error {
 	return v.lockAndUpdateLedger(ctx, user, func(l lockout.Ledger) lockout.Ledger {
-		v.outageEndDetector.noteRefusalOnset(user, l)
-
 		v.mu.Lock()
 		defer v.mu.Unlock()
 		v.countResetTimes[user] = clock.Now()

@@ -31,8 +31,6 @@ type Verifier struct {
 	store  *store.Store
 	locks  keylock.Locks[account.ID]
 
-	outageEndDetector outageEndDetector
-
 	mu              sync.Mutex
 	countResetTimes map[account.ID]time.Time // when an operator last confirmed that Oracle counts from 0
 }
@@ -40,10 +38,9 @@ type Verifier struct {
 // NewVerifier returns a Verifier.
 func NewVerifier(pinger Pinger, s *store.Store) *Verifier {
 	return &Verifier{
-		pinger:            pinger,
-		store:             s,
-		outageEndDetector: outageEndDetector{cache: s.Cache(), byPod: map[string]map[account.ID]account.RefusalRecovery{}},
-		countResetTimes:   map[account.ID]time.Time{},
+		pinger:          pinger,
+		store:           s,
+		countResetTimes: map[account.ID]time.Time{},
 	}
 }
 
@@ -85,7 +82,8 @@ func outOfTime() account.Verification {
 	return account.Verification{Decision: lockout.Decision{Denial: lockout.DenyInFlight, Until: clock.Now()}}
 }
 
-// verifyWithLockHeld logs in if the lockout guard allows it. The caller must hold the account's lock.
+// verifyWithLockHeld looks up the user in the directory, and logs in if the lockout guard allows it. If needed, it then repeats the lookup.
+// The caller must hold the account's lock.
 func (v *Verifier) verifyWithLockHeld(ctx context.Context, user account.ID, by lockout.Initiator, a Attempt) (account.Verification, error) {
 	if a.DryRun {
 		return v.previewDecision(ctx, user, by, a)
@@ -96,22 +94,6 @@ func (v *Verifier) verifyWithLockHeld(ctx context.Context, user account.ID, by l
 		return account.Verification{}, err
 	}
 
-	switch {
-	case !a.Release:
-		return v.lookUpAndLogIn(ctx, user, by, a, stored)
-	case !stored.ReaderFailuresRiskLock():
-		return v.lookUpAndLogIn(ctx, user, lockout.ByRelease, a, stored)
-	}
-	return v.outageEndDetector.releaseAtLastAttempt(ctx, user, func(by lockout.Initiator) (account.Verification, error) {
-		return v.lookUpAndLogIn(ctx, user, by, a, stored)
-	})
-}
-
-// lookUpAndLogIn looks up the user in the directory, and logs in if the lockout guard allows it. If needed, it then repeats the lookup.
-func (v *Verifier) lookUpAndLogIn(
-	ctx context.Context, user account.ID, by lockout.Initiator, a Attempt, stored lockout.Ledger,
-) (account.Verification, error) {
-	var err error
 	ledger := a.withoutStaleObservation(stored)
 	result := account.Verification{Ledger: ledger, Decision: a.allow(ctx, ledger, by), Began: clock.Now()}
 
@@ -186,7 +168,7 @@ func (a Attempt) allow(ctx context.Context, ledger lockout.Ledger, by lockout.In
 	if a.EntryID != "" {
 		ledger = ledger.WithHoldScopedToEntry(a.EntryID)
 	}
-	decision := lockout.Allow(ledger, a.Policy.Limits, by, now)
+	decision := lockout.Allow(a.Rotation.LedgerForNewPassword(ledger), a.Policy.Limits, by, now)
 
 	// A login that the deadline cuts off would count as unanswered.
 	deadline, _ := ctx.Deadline()
@@ -298,13 +280,11 @@ func (v *Verifier) storeOutcome(
 	case f.Login == oracle.LoginAccepted && !overtaken:
 		ledger = ledger.WithAcceptedPassword(a.Fingerprint, rules.mayBeRotationPassword, now)
 		ledger = ledger.WithAcceptedPasswordDate(withoutOtherDirectories)
-		v.outageEndDetector.noteAccepted(user, stored, a.Subject, now)
 	}
 
 	if err := v.store.StoreLedger(saveCtx, user, ledger); err != nil {
 		return lockout.Ledger{}, fmt.Errorf("store the login's outcome: %w", err)
 	}
-	v.outageEndDetector.noteRefusalOnset(user, ledger)
 	return ledger, nil
 }
 

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
@@ -214,7 +215,7 @@ func (r *lookupRound) scheduleCheckIfChanged(ctx context.Context, s account.Snap
 	if !isNew {
 		return false
 	}
-	if err := r.engine.store.MakeCheckDue(ctx, i.Name, change); err != nil {
+	if err := cmp.Or(r.recordSeenBlock(ctx, s, status), r.engine.store.MakeCheckDue(ctx, i.Name, change)); err != nil {
 		r.noteUnanswered(i) // the next round tries again
 		return false
 	}
@@ -226,6 +227,19 @@ func (r *lookupRound) scheduleCheckIfChanged(ctx context.Context, s account.Snap
 		r.failedLoginCheckAt[i.Name] = clock.Monotonic()
 	}
 	return true
+}
+
+// recordSeenBlock stores that status shows a locked or inactive user, because that may have ended by the time of the check.
+func (r *lookupRound) recordSeenBlock(ctx context.Context, s account.Snapshot, status oracle.UserStatus) error {
+	if !blocksLogins(status) {
+		return nil
+	}
+	return r.engine.verifier.lockAndUpdateLedger(ctx, s.Integration.Account(), func(l lockout.Ledger) lockout.Ledger {
+		if l.Revision != s.Ledger.Revision { // a login was accepted during the wait for the lock
+			return l
+		}
+		return l.WithSeenBlock(status)
+	})
 }
 
 // noteChangeSinceCheck returns how status differs from what the account's last check found, and reports whether that should make a check

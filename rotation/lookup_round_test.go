@@ -57,6 +57,21 @@ func clientLogins(m *mounttest.Mount) int { return requestsTo(m, "/oauth2/") }
 // checks counts the checks, which unlike a round read the password policy.
 func checks(m *mounttest.Mount) int { return requestsTo(m, "/admin/v1/PasswordPolicies") }
 
+func TestLockThatOnlyARoundHasSeenDelaysTheNextLogin(t *testing.T) {
+	t.Parallel()
+	withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
+		m.Client.BeforeNext(mounttest.CallLookUpByToken, func() { mounttest.Must(t, m.Sim.Pod().Unlock(mounttest.User)) })
+
+		m.Advance(round)
+
+		mounttest.AssertFields(t, "after the check", m.Read("status/gl"), fields{"reason": "unlocked_waiting"})
+		if got := m.Logins(); got != 0 {
+			t.Errorf("got %d logins within unlock_delay, want none", got)
+		}
+	})
+}
+
 func TestRoundFindsEachChangeOnce(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {

@@ -18,7 +18,9 @@ const recheckWait = 5 * time.Second
 type FailedLoginReport struct {
 	lockout.ReaderReport
 	CredentialVersion int           // the credential version, or 0 if there is no report
-	LastFailureAge    time.Duration // how long ago the client's latest login failed
+	LastFailureAge    time.Duration // how long ago the client's latest login failed; with LoginAccepted, how long ago that login began
+	// LoginAccepted means that Oracle has accepted a login of the client, after failed logins of the client or of the engine.
+	LoginAccepted bool
 	// NoLoginAnswered means that Oracle has answered none of the client's logins. The cause is far more often a stalled pod than an invalid
 	// password, so such a report is not recorded and starts no check. It only asks whether a check has succeeded since the logins failed.
 	NoLoginAnswered bool
@@ -68,8 +70,8 @@ func (e *Engine) PollPasswordStatus(ctx context.Context, name string, report Fai
 		state = account.PasswordVerified
 	}
 
-	reported := account.ReaderFailureCount(snapshot.Ledger, snapshot.Integration.Subject())
-	return entry, PasswordUsability{State: state, FailedLogins: len(snapshot.Ledger.Charges), ApplicationFailedLogins: reported}, nil
+	ledger := snapshot.Ledger
+	return entry, PasswordUsability{State: state, FailedLogins: len(ledger.Charges), ApplicationFailedLogins: ledger.ReaderFailures}, nil
 }
 
 // recordReportAndCheck records a client's report and checks the password, within the engine's login budget. It does neither if Oracle has
@@ -99,7 +101,7 @@ func (e *Engine) recordReportAndCheck(ctx context.Context, name string, report F
 		// Record the report before waiting for another client's check, because a client reports its own test of the password only once.
 		if s, ok := stillRelevant(); ok {
 			// If Oracle has accepted a later login of the client, the password needs no check.
-			if err := e.recordReport(detached, s, report, failedAt); err != nil || report.LoginAcceptedAgain {
+			if err := e.recordReport(detached, s, report, failedAt); err != nil || report.LoginAccepted {
 				return Outcome{}, err
 			}
 		}
@@ -118,7 +120,7 @@ func (e *Engine) recordReportAndCheck(ctx context.Context, name string, report F
 	})
 }
 
-// recordReport adds a client's failed logins to the ledger. Oracle counts them too, so a login by the engine could lock the account.
+// recordReport adds a client's failed logins to the ledger, because Oracle counts them too, or removes those that its accepted login has reset.
 func (e *Engine) recordReport(ctx context.Context, s account.Snapshot, report FailedLoginReport, failedAt time.Time) error {
 	mayBeReplaced := s.ChecksBarred() && !s.Integration.Rotation.NewPasswordServed
 	if mayBeReplaced || report.CredentialVersion != s.Integration.CredentialVersion {
@@ -127,10 +129,13 @@ func (e *Engine) recordReport(ctx context.Context, s account.Snapshot, report Fa
 		report.ReaderTestLoginRefused = false
 	}
 
-	// A client repeats its report until the password works, also after Oracle has stopped counting those logins.
 	user := s.Integration.Account()
 	add := func(l lockout.Ledger) (lockout.Ledger, bool) {
-		if !report.LoginAcceptedAgain && (l.UnlockClearedReaderFailure(failedAt) || e.verifier.countResetConfirmedAfter(user, failedAt)) {
+		if report.LoginAccepted {
+			return l.AfterReaderLogin(failedAt)
+		}
+		// A client repeats its report until the password works, also after Oracle has stopped counting those logins.
+		if l.UnlockClearedReaderFailure(failedAt) || e.verifier.countResetConfirmedAfter(user, failedAt) {
 			return l, false
 		}
 		return l.WithReaderReport(report.ReaderReport, s.Integration.Subject(), rand.Text(), clock.Now())

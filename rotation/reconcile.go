@@ -59,7 +59,6 @@ func (r *Rotator) reconcile(ctx context.Context, cred account.Credential, o acco
 		passwords: passwords,
 		password:  password,
 		by:        lockout.ByOperator,
-		release:   isStored,
 	}
 	if isStored {
 		test.subject = cred.Subject(passwords)
@@ -117,9 +116,7 @@ func (r *Rotator) saveReconciled(
 	isRotatingAccount := cred.AccountToRotate() == cred.Side(o.Side)
 	changeWasSent := isRotatingAccount && phase != account.PhaseIdle && phase != account.PhasePrepared
 
-	// Once the rotation's new password is served, it is the stored one.
-	isNewPassword := password.Equal(cred.Progress.Password) || (cred.Progress.NewPasswordServed && password.Equal(cred.AccountToRotate().Stored))
-	if changeWasSent && isNewPassword {
+	if changeWasSent && cred.IsNewPassword(password) {
 		next, step := r.completedCredentialAndStep(cred, password, step)
 		step.PasswordRotated = step.PasswordRotated && passwordChanges
 		_, err = r.save(ctx, cred, next, step)

@@ -33,10 +33,7 @@ type PodReleaseResult struct {
 	TestedButHeld       []account.PasswordOwner // the entries that were tested, and are still on hold
 	ReleasedButCritical []account.PasswordOwner // the entries that are no longer on hold, but have a critical problem
 	Denials             []ReleaseDenial         // the entries for which the guard allowed no login
-
-	// AccountToResetFirst is the account whose count of failed logins the operator should reset in Oracle, or nil. If its release then
-	// succeeds, that shows that the outage has ended, and the next release may test other accounts that have one attempt left.
-	AccountToResetFirst *account.Snapshot
+	Skipped             []account.PasswordOwner // the entries that kept their spare attempt, because another user's login failed first
 }
 
 // A ReleaseDenial says why a release has sent no login for an integration or directory.
@@ -63,11 +60,6 @@ func (e *Engine) ReleasePod(ctx context.Context, serverURL string, o ReleaseOpti
 		return !s.PasswordLoginsEnded() || s.CanBeReleased(clock.Now())
 	})
 
-	atLastAttempt := map[account.ID]bool{}
-	for _, s := range e.heldAccountsNearLockout(held) {
-		atLastAttempt[s.Integration.Account()] = true
-	}
-
 	var decisions releaseDecisions
 	_, err := e.runDetached(ctx, "pod", serverURL, func(ctx context.Context) (Outcome, error) {
 		// The directories go first, because the checks of the integrations ask them.
@@ -78,23 +70,14 @@ func (e *Engine) ReleasePod(ctx context.Context, serverURL string, o ReleaseOpti
 			}
 		}
 
-		// The accounts with one attempt left come last. Another account's accepted login may show that an outage has ended, so that they
-		// can be tested without a reset of Oracle's count.
-		for _, last := range []bool{false, true} {
-			accountsOf := func(name string) []account.Snapshot {
-				return slices.DeleteFunc(e.heldAccounts(name), func(s account.Snapshot) bool { return atLastAttempt[s.Integration.Account()] != last })
-			}
-			if err := e.releaseIntegrations(ctx, held, accountsOf, o, &decisions); err != nil {
-				return Outcome{}, err
-			}
+		if err := e.releaseAccounts(ctx, e.heldAccountsOf(held), o, &decisions); err != nil {
+			return Outcome{}, err
 		}
 
 		// A user for whom Oracle seemed to have ended password logins is not on hold. Once another user of the pod has logged in with a
 		// password, that explanation fails and the user is on hold again, so release such users too.
-		heldCurrent := func(name string) []account.Snapshot {
-			return slices.DeleteFunc(e.heldAccounts(name), func(s account.Snapshot) bool { return s.Integration.Rotation.IsStandbyAccount })
-		}
-		return Outcome{}, e.releaseIntegrations(ctx, ended, heldCurrent, o, &decisions)
+		current := slices.DeleteFunc(e.heldAccountsOf(ended), func(s account.Snapshot) bool { return s.Integration.Rotation.IsStandbyAccount })
+		return Outcome{}, e.releaseAccounts(ctx, current, o, &decisions)
 	})
 	return e.podReleaseResult(serverURL, held, ended, &decisions), err
 }
@@ -103,6 +86,14 @@ func (e *Engine) ReleasePod(ctx context.Context, serverURL string, o ReleaseOpti
 type releaseDecisions struct {
 	mu      sync.Mutex
 	byOwner map[account.PasswordOwner]lockout.Decision
+	skipped []account.PasswordOwner
+}
+
+// recordSkipped records that one of the owner's accounts was not tested, to keep its spare attempt.
+func (d *releaseDecisions) recordSkipped(owner account.PasswordOwner) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.skipped = append(d.skipped, owner)
 }
 
 // recordDecision records the guard's decision for one of the owner's accounts, and returns err. ErrRunning is recorded as a denial and not
@@ -143,6 +134,8 @@ func (e *Engine) podReleaseResult(serverURL string, held, others []string, decis
 	noteHeld := func(kind account.OwnerKind, name string) {
 		owner := account.PasswordOwner{Kind: kind, Name: name}
 		switch decision, ended := decisions.byOwner[owner]; {
+		case slices.Contains(decisions.skipped, owner):
+			result.Skipped = append(result.Skipped, owner)
 		case !ended:
 			result.TimedOut = append(result.TimedOut, owner)
 		case decision.Denial != lockout.Allowed:
@@ -168,30 +161,15 @@ func (e *Engine) podReleaseResult(serverURL string, held, others []string, decis
 			result.ReleasedButCritical = append(result.ReleasedButCritical, account.PasswordOwner{Kind: account.OwnerIntegration, Name: name})
 		}
 	}
-
-	var denied []string
-	for _, d := range result.Denials {
-		if d.Decision.DeniedForReaderFailures && d.Owner.Kind == account.OwnerIntegration {
-			denied = append(denied, d.Owner.Name)
-		}
-	}
-	if first, helps := account.PodAccountToRepairFirst(e.heldAccountsNearLockout(denied), clock.Now()); helps {
-		result.AccountToResetFirst = &first
-	}
 	return result
 }
 
-// heldAccountsNearLockout returns the held accounts of the integrations whose next failed login would lock them.
-func (e *Engine) heldAccountsNearLockout(names []string) (accounts []account.Snapshot) {
+// heldAccountsOf returns the held accounts of the named integrations.
+func (e *Engine) heldAccountsOf(names []string) (accounts []account.Snapshot) {
 	for _, name := range names {
 		accounts = append(accounts, e.heldAccounts(name)...)
 	}
-	return slices.DeleteFunc(accounts, func(s account.Snapshot) bool { return !s.Ledger.ReaderFailuresRiskLock() })
-}
-
-// AllowRelease returns the guard's decision on a release of the account s, and sends no login.
-func (e *Engine) AllowRelease(s account.Snapshot, countReset bool) lockout.Decision {
-	return account.AllowRelease(s, countReset, e.verifier.outageEndDetector.outageEnded(s), clock.Now())
+	return accounts
 }
 
 // heldAccounts returns the integration's accounts whose logins are on hold. It returns nil for a paused integration.
@@ -214,26 +192,61 @@ func (e *Engine) heldDirectories(serverURL string) []string {
 	})
 }
 
-// releaseIntegrations tries to release the hold on each account that accountsOf returns for one of the named integrations.
-func (e *Engine) releaseIntegrations(
-	ctx context.Context, names []string, accountsOf func(name string) []account.Snapshot, o ReleaseOptions, decisions *releaseDecisions,
-) error {
+// releaseAccounts tries to release the holds on accounts of one pod. The pod may still be failing, so it tests one account at a time until
+// Oracle accepts one, and after a failure it skips those that would need a reset of their count. It tests the rest concurrently.
+func (e *Engine) releaseAccounts(ctx context.Context, accounts []account.Snapshot, o ReleaseOptions, decisions *releaseDecisions) error {
+	slices.SortStableFunc(accounts, account.CompareForRelease)
+
+	var accepted, failed bool
+	for ; len(accounts) > 0 && !accepted; accounts = accounts[1:] {
+		before := accounts[0]
+		if failed && !o.CountReset && before.OnlySpareAttemptLeft(clock.Now()) {
+			decisions.recordSkipped(ownerOf(before))
+			continue
+		}
+
+		began := clock.Now()
+		if err := e.releaseIfUnchanged(ctx, before, o, decisions); err != nil {
+			return err
+		}
+		after := e.latestOf(before)
+		accepted = after.LoggedInSince(began) && !after.CanBeReleased(clock.Now())
+		failed = failed || after.Ledger.FailedLogins() > before.Ledger.FailedLogins()
+	}
+
 	var group errgroup.Group
 	group.SetLimit(e.Limits().MaxJobsPerHost)
-	for _, name := range names {
-		owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: name}
+	for _, s := range accounts {
 		releaseCtx, _ := jobs.WithStorageIndexCopy(ctx) // goroutines must not share Vault's storage index
-		group.Go(func() error {
-			for _, s := range accountsOf(name) {
-				decision, err := e.releaseAccount(releaseCtx, owner, s, o)
-				if err := decisions.recordDecision(owner, decision, err); err != nil {
-					return err
-				}
-			}
-			return nil
-		})
+		group.Go(func() error { return e.releaseIfUnchanged(releaseCtx, s, o, decisions) })
 	}
 	return group.Wait()
+}
+
+// releaseIfUnchanged releases an integration's account, unless somebody else has tested it since the snapshot s was taken.
+func (e *Engine) releaseIfUnchanged(ctx context.Context, s account.Snapshot, o ReleaseOptions, decisions *releaseDecisions) error {
+	latest := e.latestOf(s)
+	if !latest.CanBeReleased(clock.Now()) || latest.Ledger.RefusedLogins() > s.Ledger.RefusedLogins() {
+		return decisions.recordDecision(ownerOf(s), lockout.Decision{}, nil)
+	}
+
+	decision, err := e.releaseAccount(ctx, ownerOf(s), latest, o)
+	return decisions.recordDecision(ownerOf(s), decision, err)
+}
+
+// latestOf returns the present snapshot of the account s, or the zero value if its integration no longer has that account.
+func (e *Engine) latestOf(s account.Snapshot) account.Snapshot {
+	integration, _ := e.cache.Snapshot(s.Integration.Name)
+	for _, one := range integration.Accounts() {
+		if one.Integration.Account() == s.Integration.Account() {
+			return one
+		}
+	}
+	return account.Snapshot{}
+}
+
+func ownerOf(s account.Snapshot) account.PasswordOwner {
+	return account.PasswordOwner{Kind: account.OwnerIntegration, Name: s.Integration.Name}
 }
 
 // releaseDirectory tries to release the hold on a fusion directory's own account.

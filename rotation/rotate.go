@@ -298,7 +298,7 @@ func (r *Rotator) sendOnce(ctx context.Context, cred account.Credential, status 
 // may have set the password, so handlePasswordNotSet logs in to find out.
 func (r *Rotator) handlePasswordNotSet(ctx context.Context, cred account.Credential, outcome Outcome) (Outcome, error) {
 	if cred.Progress.SetRequestCount > 1 {
-		return r.settleByLogin(ctx, cred)
+		return r.tryNewThenOldPassword(ctx, cred, lockout.ByEngine)
 	}
 
 	cred.Progress.SetRequestCount = 0 // Oracle never set the new password, so do not keep it as possibly valid

@@ -42,14 +42,14 @@ func newPasswordLoginParams(cred account.Credential, now time.Time) rotationLogi
 	}
 
 	// An operator with only one login may need it for a repair, so use the engine's budget if that has room.
-	engineMayLogIn := lockout.Allow(cred.Ledger, cred.Policy.Limits, lockout.BySettling, now).Denial == lockout.Allowed
+	engineMayLogIn := lockout.Allow(cred.Ledger.ForRotatedPassword(), cred.Policy.Limits, lockout.BySettling, now).Denial == lockout.Allowed
 	if cred.Policy.OperatorLoginBudget == 1 && engineMayLogIn {
 		return rotationLoginParams{by: lockout.BySettling}
 	}
 
 	// If somebody is waiting for the password, try it at once and retry a refusal. But after failed logins, a login that comes
 	// too early could lock the account, or leave no budget for a second one.
-	noFailures := len(cred.Ledger.Charges) == 0 && cred.Ledger.ReaderFailures == 0
+	noFailures := cred.Ledger.FailedLogins() == 0
 	return rotationLoginParams{by: lockout.ByOperator, retryOnceIfRefused: cred.VerificationUrgent() && noFailures}
 }
 

@@ -188,7 +188,6 @@ type rotationLoginParams struct {
 	by                 lockout.Initiator
 	subject            lockout.Subject // the stored credential against which a refusal is recorded, or zero for none
 	phaseSentStoredAt  time.Time       // when PhaseSent was written to storage, or zero; see Attempt.LastStorageWriteAt
-	release            bool            // an operator's release, which must not spend the account's last attempt
 	retryOnceIfRefused bool            // if Oracle refuses the login, retry once after account.PropagationDelay
 }
 
@@ -209,7 +208,6 @@ func (r *Rotator) verify(ctx context.Context, cred account.Credential, test rota
 		CredentialVersion:  cred.Integration.CredentialVersion,
 		Endpoint:           cred.Endpoint,
 		Kind:               test.kind,
-		Release:            test.release,
 		Fingerprint:        fingerprint,
 		Policy:             cred.Policy,
 		DirectoryID:        cred.LookupDirectoryID(),
@@ -218,6 +216,10 @@ func (r *Rotator) verify(ctx context.Context, cred account.Credential, test rota
 		Login: func(ctx context.Context) oracle.SurveyResult {
 			return r.login(ctx, cred, oracle.Login{Username: test.passwords.Username, Password: test.password})
 		},
+	}
+
+	if cred.IsNewPassword(test.password) {
+		a.Rotation = cred.Progress
 	}
 
 	// Only an integration's user is looked up around the login.

@@ -31,7 +31,7 @@ func (r *Rotator) resume(ctx context.Context, cred account.Credential, o RotateO
 			return Outcome{Failure: account.AnswerLost, RetryAt: at}, nil
 		}
 		if phase == account.PhaseSent {
-			return r.settle(ctx, cred)
+			return r.settle(ctx, cred, o.By)
 		}
 		return r.tryNewThenOldPassword(ctx, cred, o.By)
 	case account.PhaseUnverified:
@@ -40,22 +40,14 @@ func (r *Rotator) resume(ctx context.Context, cred account.Credential, o RotateO
 	return Outcome{}, nil
 }
 
-// resumeUnverified logs in again with a password that Oracle has confirmed as set. After a refusal, the engine waits for UnlockDelay, and
-// sends no login that could lock the account. An operator's request skips both of these checks.
+// resumeUnverified logs in again with a password that Oracle has confirmed as set. After a refusal the engine waits for UnlockDelay, and
+// meanwhile only queries the directory. An operator's request does not wait.
 func (r *Rotator) resumeUnverified(ctx context.Context, cred account.Credential, by lockout.Initiator, now time.Time) (Outcome, error) {
-	if by != lockout.ByOperator {
-		if cred.Progress.RetryMayLock(cred.Ledger) {
-			return Outcome{Failure: account.NotProved, Denial: lockout.DenyHeldForPerson}, nil
-		}
-
-		retryAt := cred.Progress.NewPasswordRefusedAt.Add(cred.Policy.UnlockDelay)
-		if cred.Progress.NewPasswordRefusals > 0 && now.Before(retryAt) {
-			return Outcome{Failure: account.NotProved, Denial: lockout.DenyRotationUnderWay, RetryAt: retryAt}, nil
-		}
+	retryAt := cred.Progress.NewPasswordRefusedAt.Add(cred.Policy.UnlockDelay)
+	if by != lockout.ByOperator && cred.Progress.NewPasswordRefusals > 0 && now.Before(retryAt) {
+		return Outcome{Failure: account.NotProved, Denial: lockout.DenyRotationUnderWay, RetryAt: retryAt}, r.refreshObservation(ctx, cred)
 	}
-
-	repeatsRefusal := by == lockout.ByOperator && cred.Progress.NewPasswordRefusals > 0
-	return r.verifyAndSaveRotation(ctx, cred, rotationLoginParams{by: settlingInitiator(by), release: repeatsRefusal})
+	return r.verifyAndSaveRotation(ctx, cred, rotationLoginParams{by: settlingInitiator(by)})
 }
 
 // settlingInitiator returns the initiator of a login that finishes a rotation: ByOperator for an operator, and otherwise BySettling, which
@@ -90,10 +82,10 @@ func (r *Rotator) resumePrepared(ctx context.Context, cred account.Credential, n
 }
 
 // settle finds out whether an unanswered request set the password, with as few logins as possible.
-func (r *Rotator) settle(ctx context.Context, cred account.Credential) (Outcome, error) {
+func (r *Rotator) settle(ctx context.Context, cred account.Credential, by lockout.Initiator) (Outcome, error) {
 	cred.Progress.SetUnanswered = true // the phase is still "sent", so Oracle's answer was never stored
 	if cred.RotationMethod != account.MethodDirectory {
-		return r.settleByLogin(ctx, cred)
+		return r.tryNewThenOldPassword(ctx, cred, by)
 	}
 
 	// Ask the directory first, which costs the user no login.
@@ -107,7 +99,7 @@ func (r *Rotator) settle(ctx context.Context, cred account.Credential) (Outcome,
 		return Outcome{}, err
 	case outcome.Failure != account.NoFailure:
 		// The lookup failed, so only a login as the user can show whether the old or the new password is valid.
-		return r.settleByLogin(ctx, cred)
+		return r.tryNewThenOldPassword(ctx, cred, by)
 	}
 	if err := r.recordLockState(ctx, cred, before, user); err != nil {
 		return Outcome{}, err
@@ -123,7 +115,7 @@ func (r *Rotator) settle(ctx context.Context, cred account.Credential) (Outcome,
 	if !progress.OldPasswordSetAt.IsZero() && user.Status.PasswordSetAt.Equal(progress.OldPasswordSetAt) {
 		return r.abandon(ctx, cred, notAppliedOutcome(cred))
 	}
-	return r.settleByLogin(ctx, cred)
+	return r.tryNewThenOldPassword(ctx, cred, by)
 }
 
 // notAppliedOutcome returns the outcome of a password change that Oracle turned out not to have applied. Its detail describes the response or the
@@ -136,13 +128,8 @@ func notAppliedOutcome(cred account.Credential) Outcome {
 	return Outcome{Failure: account.NotApplied, Detail: cred.LastErrorDetail}
 }
 
-// settleByLogin finds out which password is valid, on the engine's login budget.
-func (r *Rotator) settleByLogin(ctx context.Context, cred account.Credential) (Outcome, error) {
-	return r.tryNewThenOldPassword(ctx, cred, lockout.BySettling)
-}
-
 // tryNewThenOldPassword finds out which password is valid by logging in with the new password and then with the old one. It skips a
-// password that Oracle has already refused during this rotation.
+// password that Oracle has already refused during this rotation, unless that was so soon after an unlock that it proves nothing.
 func (r *Rotator) tryNewThenOldPassword(ctx context.Context, cred account.Credential, by lockout.Initiator) (Outcome, error) {
 	// If the user changes its own password, the unanswered request was charged as a login. Remove that charge, so that it does not use up
 	// the budget for the logins below.
@@ -151,9 +138,17 @@ func (r *Rotator) tryNewThenOldPassword(ctx context.Context, cred account.Creden
 		return Outcome{}, err
 	}
 
+	ledger, err := r.loadLedger(ctx, cred)
+	if err != nil {
+		return Outcome{}, err
+	}
+	now := clock.Now()
+	unlockDelayEnd, _ := ledger.ActiveUnlockDelayEnd(cred.Policy.Limits, now)
+	engineMayLogIn := lockout.Allow(cred.Progress.LedgerForNewPassword(ledger), cred.Policy.Limits, lockout.BySettling, now).Denial == lockout.Allowed
+
 	sentLogin := false
 	for _, password := range []secret.Value{cred.Progress.Password, passwords.Stored} {
-		alreadyRefused, err := r.refusedSince(ctx, cred, passwords, password, cred.Progress.Began)
+		alreadyRefused, err := r.refusedSince(ctx, cred, passwords, password, clock.Later(cred.Progress.Began, unlockDelayEnd))
 		if err != nil {
 			return Outcome{}, err
 		}
@@ -162,6 +157,10 @@ func (r *Rotator) tryNewThenOldPassword(ctx context.Context, cred account.Creden
 		}
 
 		test := rotationLoginParams{kind: rotationLogin, passwords: passwords, password: password, by: settlingInitiator(by)}
+		// In the phase "sent", an operator's request uses the operators' budget only for a login that the engine may not send.
+		if cred.Progress.Phase == account.PhaseSent && engineMayLogIn {
+			test.by = lockout.BySettling
+		}
 		if password.Equal(passwords.Stored) {
 			test.subject = cred.Subject(passwords)
 		}
@@ -174,7 +173,7 @@ func (r *Rotator) tryNewThenOldPassword(ctx context.Context, cred account.Creden
 		}
 
 		sentLogin = true
-		if by == lockout.ByOperator { // an operator's request may send only one login
+		if test.by == lockout.ByOperator { // an operator's request may send only one login
 			return r.scheduleSettleRetry(ctx, cred, Outcome{Failure: account.OutcomeUnknown})
 		}
 	}
@@ -212,10 +211,10 @@ func (r *Rotator) saveSettlingResult(
 		outcome.RetryAt = result.Decision.Until
 	} else {
 		outcome.Detail = account.AnswerText(result.Findings.Cause)
-		nextLogin = lockout.Allow(result.Ledger, cred.Policy.Limits, test.by, clock.Now())
+		nextLogin = lockout.Allow(cred.Progress.LedgerForNewPassword(result.Ledger), cred.Policy.Limits, test.by, clock.Now())
 	}
 
-	if nextLogin.Denial.NeedsOperator() {
+	if nextLogin.NeedsOperator() {
 		return r.markUnresolved(ctx, cred, outcome)
 	}
 	return r.scheduleSettleRetry(ctx, cred, outcome)

@@ -117,7 +117,7 @@ func TestUnansweredChangeInFusion(t *testing.T) {
 		{
 			name: "budget of one, login lost", mode: fusion, given: given(lostTwice, budget(1), at("after set", 2, failLogin(lostRequest))),
 			trace: twice + "login new1 unanswered",
-			state: "unresolved new1 | old | outcome_unknown",
+			state: "sent new1 | old | outcome_unknown",
 		},
 		{
 			name: "during a hold", mode: fusion, requested: true, given: given(refuseEngine(1), lostTwice),
@@ -343,8 +343,8 @@ func TestUnsuccessfulSettlingIsReported(t *testing.T) {
 	}
 }
 
-// While the account is locked, the engine asks the directory at growing intervals, and tells an operator why it does not log in.
-func TestSettlingBacksOffDuringLock(t *testing.T) {
+// While the account is locked, the engine asks the directory every minute, and tells an operator why it does not log in.
+func TestSettlingIsRetriedDuringLock(t *testing.T) {
 	t.Parallel()
 	runTraced(t, domain, func(t *testing.T, f *tracer) {
 		failChanges(lostReply)(f)
@@ -352,7 +352,7 @@ func TestSettlingBacksOffDuringLock(t *testing.T) {
 		f.scheduleRotation()
 		time.Sleep(5 * time.Second)
 
-		for _, want := range []time.Duration{time.Minute, 2 * time.Minute, 4 * time.Minute} {
+		for _, want := range []time.Duration{time.Minute, time.Minute, time.Minute} {
 			synctest.Wait()
 			if wait := time.Until(f.entry().Rotation.Progress.SettleBackoff.NotBefore); wait != want {
 				t.Errorf("the next attempt is in %v, want %v", wait, want)

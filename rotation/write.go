@@ -31,6 +31,7 @@ type IntegrationWriteResult struct {
 	Snapshot               account.Snapshot
 	NextRotation           time.Time // when the next rotation is due; that rotation may start before the write returns
 	EnablesInPlaceRotation bool      // the write makes a schedule rotate the password that applications use
+	RepeatsUntestedSecret  bool      // the write asks to verify a password or client secret that was already stored, and has not sent it
 	Warnings               []string  // the warnings of Change, then those from the logins and from storing the entry
 }
 
@@ -66,7 +67,10 @@ func (w *Writer) WriteIntegration(ctx context.Context, p patch.Integration) (Int
 	if err := w.detectReusedClientSecret(ctx, p, old, &change); err != nil {
 		return IntegrationWriteResult{}, err
 	}
-	return w.writeIntegration(ctx, p.Options, old, change)
+
+	result, err := w.writeIntegration(ctx, p.Options, old, change)
+	result.RepeatsUntestedSecret = result.LoginPlan.leavesUntested(p)
+	return result, err
 }
 
 // applyKnownPasswordDates sets the date of a password that is written without one, for a new integration or a new standby, to the date

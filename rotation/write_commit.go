@@ -8,7 +8,9 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
@@ -198,33 +200,35 @@ func (p plannedWrite) result(entry store.IntegrationEntry, before, after account
 // allowUntriedPasswordsOnce lets a scheduled check try, once, each password that the write has stored without a login. It returns a
 // warning for each password that no check will try.
 func (w *Writer) allowUntriedPasswordsOnce(ctx context.Context, p plannedWrite, logins loginResults) (warnings []string) {
+	s := w.cache.SnapshotWithoutCheckResults(p.Name, p.Entry)
 	if logins.untried != "" {
-		warnings = w.allowOneCheckDuringHold(ctx, p.Entry, p.Entry.Username, logins.untried, p.Name)
+		warnings = w.allowOneCheckDuringHold(ctx, s, logins.untried)
 	}
 	if logins.untriedStandby != "" {
-		target := p.Name + " account=standby"
-		warnings = append(warnings, w.allowOneCheckDuringHold(ctx, p.Entry, p.Entry.Standby.Username, logins.untriedStandby, target)...)
+		warnings = append(warnings, w.allowOneCheckDuringHold(ctx, *s.Standby, logins.untriedStandby)...)
 	}
 	return warnings
 }
 
-// allowOneCheckDuringHold lets a scheduled check try a newly written, unchecked password once, even if logins are on hold. That login counts
-// against the operator's login budget. If no check will try the password, it returns a warning with the command for a release. The argument
-// target is the part of that command which follows "reconcile/" and selects the account.
-func (w *Writer) allowOneCheckDuringHold(
-	ctx context.Context, entry store.IntegrationEntry, username string, password lockout.Fingerprint, target string,
-) []string {
-	release := "`vault write MOUNT/reconcile/" + target + " action=release`"
-	policy, _ := w.cache.Policy(entry.Policy)
-	user := account.IDOf(username, entry.ServerURL)
-	permitted, err := w.verifier.RecordUnverifiedPassword(ctx, user, password, policy)
-	switch {
+// allowOneCheckDuringHold lets a scheduled check try a newly written, unchecked password of the account s once, even if logins are on hold.
+// That login counts against the operator's login budget. If no check will try the password, it returns a warning with the command for a
+// release.
+func (w *Writer) allowOneCheckDuringHold(ctx context.Context, s account.Snapshot, password lockout.Fingerprint) []string {
+	user := s.Integration.Account()
+	permitted, err := w.verifier.RecordUnverifiedPassword(ctx, user, password, s.Policy)
+
+	s.Mount = shell.AnyMount
+	s.Ledger = w.cache.LedgerOf(user)
+	switch now := clock.Now(); {
 	case err != nil:
 		w.vault.Logger().Error("failed to record the new password for lockout protection", "user", string(user), "error", err)
-		return []string{"the lockout guard could not store the new password: if the status shows a hold, run " + release}
+		return []string{"the lockout guard could not store the new password: " + wording.ReleaseAdvice(s, "if the status shows a hold", now)}
 	case !permitted:
 		return []string{"Oracle rejected this password before, so the engine does not try it by itself: " +
-			"if it is right and the account was unlocked since, run " + release}
+			wording.ReleaseAdvice(s, "if it is right and the account was unlocked since", now)}
+	case s.UnverifiedAtLastAttempt(now):
+		return []string{"one more failed login may lock the account, so neither the engine nor a proxy sends this password: " +
+			wording.ReleaseAdvice(s, "to test it", now)}
 	}
 
 	return nil

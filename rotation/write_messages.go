@@ -94,8 +94,7 @@ func errRejected(verification account.Verification, s account.Snapshot) error {
 	now := clock.Now()
 	policy := s.Policy
 	ledger := verification.Ledger
-	failures := lockout.HoldOf(ledger, policy.Limits, now).RefusedLogins + ledger.ReaderFailures // Oracle counts those of applications too
-	risk := fmt.Sprintf("about five failed logins lock it (%d so far)", failures)
+	risk := fmt.Sprintf("about five failed logins lock it (%d so far)", ledger.FailedLogins())
 	quote := wording.Quote(verification.Findings.Cause.Detail)
 
 	cause := wording.Paragraph(quote, wording.ObservedRefusalCauseText(ledger))

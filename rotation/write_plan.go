@@ -42,6 +42,15 @@ func (p WritePlan) loginCount() (count int) {
 	return count
 }
 
+// leavesUntested reports whether the write asks for verification, and has a password or client secret for which the plan has no login,
+// because it is the stored one. An import only compares passwords, and must not reveal whether one is equal.
+func (p WritePlan) leavesUntested(write patch.Integration) bool {
+	repeats := (write.Password.HasValue() && p.CurrentPasswordLogin == NoLogin) ||
+		(write.StandbyPassword.HasValue() && p.StandbyPasswordLogin == NoLogin) ||
+		(write.Client.Secret.HasValue() && p.CurrentTokenLogin == NoLogin)
+	return repeats && write.Verify && !write.DryRun && !write.ReplaceOnlyIfRefused
+}
+
 // A LoginRequirement says whether a write must verify one password or token with a login.
 type LoginRequirement int
 

@@ -39,6 +39,9 @@ var verdicts = map[string]VerdictCase{
 	"never verified, and past the date": {
 		[]Change{WithLogin(account.LoginNever)}, 90 * account.Day, "unchecked", "critical", "never_checked", "none",
 	},
+	"never verified, with one attempt left": {
+		[]Change{WithLogin(account.LoginNever), WithOthersRefused(lockout.ByOperator, 4)}, account.Day, "unchecked", "critical", "never_checked", "none",
+	},
 	"a record of the password before says nothing": {
 		[]Change{func(s *account.Snapshot) { s.Record.Subject.LoginRevision = 0 }}, account.Day, "unchecked", "unknown", "never_checked", "none",
 	},

@@ -11,6 +11,12 @@ import (
 var verdictsOnTokens = map[string]VerdictCase{
 	"a token opens every module": {[]Change{TokenOnly()}, account.Day, "ok", "ok", "logged_in", "confirmed"},
 	"a token and a password":     {[]Change{WithToken()}, account.Day, "ok", "ok", "logged_in", "confirmed"},
+	"only tokens, which nothing tests at the last attempt": {
+		[]Change{TokenOnly(), WithView(Counted(4))}, account.Day, "ok", "warning", "foreign_failed_logins", "inferred",
+	},
+	"only tokens, which nothing tests after four failed logins": {
+		[]Change{TokenOnly(), WithOthersRefused(lockout.ByOperator, 4)}, account.Day, "ok", "warning", "logins_held", "inferred",
+	},
 	"a token without a check": {
 		[]Change{TokenOnly(func(t *account.TokenAccess) { t.Record = account.Record{} })},
 		account.Day,

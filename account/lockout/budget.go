@@ -2,10 +2,29 @@ package lockout
 
 import "time"
 
-// ConsecutiveFailuresAtMax reports whether MaxInARow logins have failed since the last lock ended, so that one more could lock the account.
-// It returns false if a directory counts these failures and reports the lock threshold, because the guard then uses those numbers.
+// FailedLogins returns the user's count: the failed logins in a row that Oracle may have counted since the last lock ended, whether the
+// engine, an operator or a reader has sent them.
+func (l Ledger) FailedLogins() int { return l.chargesSince(l.LockEnds()) + l.ReaderFailures }
+
+// ConsecutiveFailuresAtMax reports whether the count has reached MaxInARow, so that one more failed login could lock the account. It returns
+// false if a directory counts these failures and reports the lock threshold, because the guard then uses those numbers.
 func (l Ledger) ConsecutiveFailuresAtMax() bool {
-	return !l.hasTrustedDirectoryCount() && l.chargesSince(l.LockEnds()) >= MaxInARow
+	return !l.hasTrustedDirectoryCount() && l.FailedLogins() >= MaxInARow
+}
+
+// AtSpareAttempt reports whether the guard allows at most one more failed login. That one belongs to the person who repairs the account.
+func (l Ledger) AtSpareAttempt() bool {
+	if l.hasTrustedDirectoryCount() {
+		left, limited := l.AttemptsBeforeLockout()
+		return limited && left <= 2
+	}
+	return l.FailedLogins() >= MaxInARow-1
+}
+
+// keepsSpareAttempt reports whether the engine leaves the spare attempt to an operator. It does once the stored password has failed, except
+// for the retry after an unlock or a release, which is part of a repair.
+func (l Ledger) keepsSpareAttempt() bool {
+	return l.AtSpareAttempt() && l.HasStoredPasswordCharge() && l.UnblockedAt.IsZero()
 }
 
 // hasTrustedDirectoryCount reports whether a directory has counted a refusal, and shows both the count and the lock threshold.
@@ -19,8 +38,9 @@ func (l Ledger) EngineBudgetSpent(limits Limits) bool {
 	return l.budgetUsed(ByEngine, time.Time{}) >= limits.LoginFailureBudget
 }
 
-// BudgetSpentByUnanswered reports whether the engine has no login left, at least partly because logins got no answer. It returns false while a
-// login with a password is still in flight.
+// BudgetSpentByUnanswered reports whether the engine has stopped logging in although Oracle has not refused it often enough for that: logins
+// got no answer, or the failures of readers have left none to test the stored password. It returns false while a login with a password is
+// still in flight.
 func (l Ledger) BudgetSpentByUnanswered(limits Limits, now time.Time) bool {
 	l = l.withoutInFlightToken(now)
 	if l.inFlight(now) {
@@ -28,8 +48,21 @@ func (l Ledger) BudgetSpentByUnanswered(limits Limits, now time.Time) bool {
 	}
 
 	byEngine := l.EngineBudgetSpent(limits) && l.RefusedLogins() < limits.LoginFailureBudget
-	withReaders := l.ReaderFailuresExhaustBudget() && l.RefusedLogins() == 0
-	return byEngine || withReaders
+	untested := l.ReaderFailures > 0 && l.holdStart().IsZero() && (l.keepsSpareAttempt() || l.ConsecutiveFailuresAtMax())
+	return byEngine || untested
+}
+
+// stallDelay is the wait before the engine tries once more after its logins got no answer. It outlasts an ordinary stall of a pod.
+const stallDelay = 4 * time.Hour
+
+// stallRetryAt returns when the engine may send one login beyond a budget that only its own unanswered logins have used up. It returns zero
+// after any other failure, so that this login never takes the spare attempt, and if automatic retries are off.
+func (l Ledger) stallRetryAt(limits Limits) time.Time {
+	stalled := l.EngineBudgetSpent(limits) && l.FailedLogins() == limits.LoginFailureBudget && l.RefusedLogins() == 0
+	if !stalled || limits.HoldPeriod == 0 {
+		return time.Time{}
+	}
+	return l.Charges[len(l.Charges)-1].Time.Add(min(stallDelay, limits.HoldPeriod))
 }
 
 // budgetUsed returns the number of password logins after since that are charged to an initiator.

@@ -43,8 +43,6 @@ const (
 	// ByRetry marks the engine's extra login after a failure, which shows whether the fault was transient. It uses the engine's budget, but
 	// never the last login that the budget allows.
 	ByRetry Initiator = "retry"
-	// ByRelease marks an operator's login with the stored password. It uses the operators' budget, but never the account's last attempt.
-	ByRelease Initiator = "release"
 )
 
 // ChargeState is the outcome of a login that Oracle may count towards locking the account.

@@ -9,9 +9,6 @@ type Decision struct {
 	ChargeTo           Initiator // whose budget the login uses
 	PingFirst          bool      // send a request without the password first
 	PasswordReplacedAt time.Time // for DenyPasswordReplaced, when the password was replaced
-	// DeniedForReaderFailures is set for DenyRefusedInARow if the limit is reached only with the failed logins that applications have
-	// reported. In that case a release is denied, but an operator's other logins are not.
-	DeniedForReaderFailures bool
 }
 
 // Denial is the reason why the guard allows no login now.
@@ -22,7 +19,7 @@ const (
 	Allowed                Denial = ""
 	DenyInFlight           Denial = "login_in_flight"      // another login of this user may still arrive
 	DenyHeld               Denial = "held"                 // Oracle refused the stored password, and the hold has not ended
-	DenyHeldForPerson      Denial = "held_for_person"      // the engine's or applications' failed logins leave no attempt, or the hold never ends
+	DenyHeldForPerson      Denial = "held_for_person"      // the engine has no login left, or the hold never ends
 	DenyOperatorBudget     Denial = "operator_budget"      // operators have used up OperatorLoginBudget within OperatorLoginWindow
 	DenyUnansweredTooOften Denial = "unanswered_too_often" // LoginFailureBudget is used up, at least partly by unanswered logins
 	DenyPasswordRefused    Denial = "password_refused"     // Oracle refused this password recently
@@ -31,11 +28,11 @@ const (
 	DenyAccountUnable      Denial = "account_unable"       // the directory shows a problem that would make the login fail
 	DenyUnlockedWaiting    Denial = "unlocked_waiting"     // the user was just unlocked or reactivated, and Oracle may still refuse it
 	DenyRotationUnderWay   Denial = "rotation_under_way"   // a rotation may have replaced the stored password
-	DenyRefusedInARow      Denial = "refused_in_a_row"     // MaxInARow consecutive logins failed
+	DenyRefusedInARow      Denial = "refused_in_a_row"     // the count has reached MaxInARow
 	DenyPasswordReplaced   Denial = "password_replaced"    // a rotation has replaced this password
 )
 
 // NeedsOperator reports whether the denial has no end time, and usually lasts until an operator acts.
-func (d Denial) NeedsOperator() bool {
-	return d == DenyHeldForPerson || d == DenyUnansweredTooOften || d == DenyRefusedInARow
+func (d Decision) NeedsOperator() bool {
+	return d.Denial == DenyHeldForPerson || d.Denial == DenyRefusedInARow || (d.Denial == DenyUnansweredTooOften && d.Until.IsZero())
 }

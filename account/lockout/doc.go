@@ -4,31 +4,33 @@
 // All functions are pure. They take the time as an argument, and a method that changes a ledger returns a copy. Package rotation
 // takes the account's mutex, asks the guard, stores the ledger and sends the login. The glossary in package account defines the terms.
 //
+// # The count
+//
+// Each user has one count, [Ledger.FailedLogins]: the charges and the failed logins that readers have reported. Nobody sends a login at
+// a count of [MaxInARow], and the attempt before that is the spare one, which belongs to the person who repairs the account. If the
+// directory counted a refusal and shows the lock threshold, the guard uses Oracle's own numbers instead.
+//
 // # When a login is allowed
 //
 // A login is allowed unless one of these cases applies. The first that applies is the [Denial]. Nobody may log in if:
 //
 //  1. Another login may still reach Oracle: it has no answer, and its deadline is not yet five seconds past (DenyInFlight).
 //  2. The directory shows that the account is locked (DenyLocked), or that one more refusal would lock it (DenyLastAttempt).
-//  3. The ledger has [MaxInARow] charges, not counting those before the end of a lock that the directory still shows (DenyRefusedInARow).
-//     This limit does not apply if the directory counted a refusal and shows the lock threshold, because case 2 then has Oracle's
-//     own numbers.
+//  3. The count is MaxInARow (DenyRefusedInARow). For a rotation's own new password, the failed logins of readers do not count until
+//     Oracle has refused a login of that rotation ([Ledger.ForRotatedPassword]).
 //
 // An operator may otherwise log in, even during a hold, unless:
 //
 //  4. Operators have caused OperatorLoginBudget charges within the last OperatorLoginWindow (DenyOperatorBudget).
 //
-// A release is also denied if a refusal and the failed logins of readers leave at most one attempt ([Ledger.ReaderFailuresRiskLock],
-// DenyRefusedInARow), and the retry of case 8 is then cancelled. Package rotation lets a release pass as any operator's login if another
-// user of the pod shows that an outage is over.
-//
 // The engine may otherwise log in, unless:
 //
 //  5. The directory shows an inactive user or, after a refusal, another problem such as an expired password (DenyAccountUnable).
-//  6. The engine has caused LoginFailureBudget charges (DenyHeldForPerson, or DenyUnansweredTooOften if the ledger has fewer refusals than that).
-//  7. The charges and the failed logins of readers add up to more than MaxInARow, and no unlock or release has followed
-//     (DenyHeldForPerson). If no charge is a refusal, a sum of MaxInARow is enough, even after an unlock (DenyUnansweredTooOften). At most three
-//     failures of readers count, and none once the directory has counted a refusal.
+//  6. The engine has caused LoginFailureBudget charges (DenyHeldForPerson, or DenyUnansweredTooOften if it lacks the refusals for that).
+//     If the count consists of these charges alone and none is a refusal, one more login follows after four hours, or after HoldPeriod if
+//     that is shorter. With a HoldPeriod of zero, none follows.
+//  7. Only the spare attempt is left, and the engine or an operator has already failed with the stored password (the denials of case 6).
+//     This stops neither a rotation that is settling, nor the retry of case 8.
 //  8. An unlock, a reactivation or a refused release was less than UnlockDelay ago, so Oracle may still refuse the right password
 //     (DenyUnlockedWaiting). One login follows that delay, without waiting for the hold.
 //  9. Oracle refused the stored password, and the hold that this started has not ended. No hold stops a rotation that is settling.
@@ -40,7 +42,7 @@
 //
 // A hold lasts HoldPeriod (DenyHeld), with two exceptions, of which the first wins:
 //
-//   - It has no end (DenyHeldForPerson) if HoldPeriod is zero, or if the sum of case 7 is MaxInARow.
+//   - It has no end (DenyHeldForPerson) if HoldPeriod is zero.
 //   - It lasts at most an hour if the directory counted the refusal and shows no risk of a lock, unless the retry after an unlock was
 //     refused ([Ledger.OutageRetryAt]).
 //
@@ -66,15 +68,17 @@
 // cases:
 //
 //   - Nothing was sent, or Oracle answered anything but 401: that charge is removed ([WithOutcome]). So is the charge of a token
-//     or of a password change that got no answer.
+//     or of a password change that got no answer. A gateway's 502 or 504 is no answer.
 //   - Oracle accepted a login: all earlier charges are removed. An accepted token removes only those of tokens.
+//   - A reader reports an accepted login: the earlier charges of unanswered logins and of other passwords are removed
+//     ([Ledger.AfterReaderLogin]).
 //   - A directory that is known to count this user's logins shows an unlock, or, outside a hold, a count of 0 after it has
 //     counted the refusals: the charges above its count are removed ([Ledger.WithObservation]).
 //   - More than MaxInARow tokens were refused: the oldest is removed.
 //   - An operator states that Oracle's count is 0 again: the charges of tokens, and all others from before OperatorLoginWindow, are
 //     removed ([Ledger.AfterCountReset]).
 //
-// The failed logins of readers are dropped by that statement too, and by an accepted login, an unlock or a reactivation.
+// The failed logins of readers are dropped by that statement too, and by an accepted login or an unlock. A reactivation drops nothing.
 //
 // Package rotation also clears the charges at an address that a move has left, and before it checks a client secret.
 //

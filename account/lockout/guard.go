@@ -13,17 +13,16 @@ func Allow(l Ledger, limits Limits, by Initiator, now time.Time) Decision {
 		return Decision{Denial: denial}
 	}
 
-	byOperator := by == ByOperator || by == ByRelease
-	if spent := l.ConsecutiveFailuresAtMax(); spent || (by == ByRelease && l.ReaderFailuresRiskLock()) {
-		denied := Decision{Denial: DenyRefusedInARow, DeniedForReaderFailures: !spent}
+	if l.ConsecutiveFailuresAtMax() {
+		denied := Decision{Denial: DenyRefusedInARow}
 		// Tell operators when their budget allows a login again. Resetting the failure count does not refill that budget.
-		if byOperator {
+		if by == ByOperator {
 			denied.Until = l.allowOperator(limits, now).Until
 		}
 		return denied
 	}
 
-	if byOperator {
+	if by == ByOperator {
 		return l.allowOperator(limits, now)
 	}
 	if by == ByRetry {
@@ -50,15 +49,14 @@ func (l Ledger) allowOperator(limits Limits, now time.Time) Decision {
 
 // allowEngine decides on a login that uses the engine's budget.
 func (l Ledger) allowEngine(limits Limits, by Initiator, now time.Time) Decision {
-	switch {
+	spent := l.EngineBudgetSpent(limits) || (by != BySettling && l.keepsSpareAttempt())
+	switch retry := l.stallRetryAt(limits); {
 	case l.DirectoryPredictsRefusal():
 		return Decision{Denial: DenyAccountUnable}
-	case l.BudgetSpentByUnanswered(limits, now):
-		return Decision{Denial: DenyUnansweredTooOften}
-	case l.EngineBudgetSpent(limits):
+	case spent && !l.BudgetSpentByUnanswered(limits, now):
 		return Decision{Denial: DenyHeldForPerson}
-	case l.overMaxWithReaderFailures():
-		return Decision{Denial: DenyHeldForPerson}
+	case spent && (retry.IsZero() || now.Before(retry)):
+		return Decision{Denial: DenyUnansweredTooOften, Until: retry}
 	case l.WaitsAfterUnlock(limits, now):
 		return Decision{Denial: DenyUnlockedWaiting, Until: l.UnlockDelayEnds(limits)}
 	}
@@ -75,9 +73,9 @@ func (l Ledger) allowEngine(limits Limits, by Initiator, now time.Time) Decision
 }
 
 // allowTransientFaultRetry decides on the extra login that shows whether a fault was transient. It denies a retry that could use up the
-// engine's budget, because the engine would then wait for an operator if the retry got no answer.
+// engine's budget, because the engine would then stop for hours if the retry got no answer.
 func (l Ledger) allowTransientFaultRetry(limits Limits, now time.Time) Decision {
-	if len(l.Charges)+l.ReaderFailures+1 >= limits.LoginFailureBudget {
+	if l.FailedLogins()+1 >= limits.LoginFailureBudget {
 		return Decision{Denial: DenyHeldForPerson}
 	}
 	return l.allowEngine(limits, ByRetry, now)

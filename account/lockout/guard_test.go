@@ -82,13 +82,25 @@ func TestAllow(t *testing.T) {
 			ledger: accounttest.Spent(engineUnanswered), policy: byDefault, by: lockout.ByEngine, after: time.Minute,
 			want: lockout.Decision{ChargeTo: lockout.ByEngine, PingFirst: true},
 		},
-		"unanswered logins spend the budget and wait for a person": {
-			ledger: accounttest.Spent(engineUnanswered, engineUnanswered), policy: byDefault, by: lockout.ByEngine, after: 10000 * time.Hour,
+		"unanswered logins spend the budget for four hours": {
+			ledger: accounttest.Spent(engineUnanswered, engineUnanswered), policy: byDefault, by: lockout.ByEngine, after: time.Hour,
+			want: lockout.Decision{Denial: lockout.DenyUnansweredTooOften, Until: accounttest.Start.Add(4 * time.Hour)},
+		},
+		"then the engine tries once more": {
+			ledger: accounttest.Spent(engineUnanswered, engineUnanswered), policy: byDefault, by: lockout.ByEngine, after: 4 * time.Hour,
+			want: lockout.Decision{ChargeTo: lockout.ByEngine, PingFirst: true},
+		},
+		"but not beyond three": {
+			ledger: accounttest.Spent(engineUnanswered, engineUnanswered, engineUnanswered), policy: byDefault, by: lockout.ByEngine, after: 10000 * time.Hour,
 			want: lockout.Decision{Denial: lockout.DenyUnansweredTooOften},
 		},
-		"one refused and one unanswered spend it as well": {
+		"nor after a refusal": {
 			ledger: accounttest.Spent(engineRefused, engineUnanswered), policy: byDefault, by: lockout.ByEngine, after: 10000 * time.Hour,
 			want: lockout.Decision{Denial: lockout.DenyUnansweredTooOften},
+		},
+		"nor after an operator's failure": {
+			ledger: accounttest.Spent(engineUnanswered, engineUnanswered, accounttest.OperatorRefused), policy: byDefault, by: lockout.ByEngine,
+			after: 10000 * time.Hour, want: lockout.Decision{Denial: lockout.DenyUnansweredTooOften},
 		},
 		"a login under way lets no other begin": {
 			ledger: accounttest.Spent(enginePending), policy: byDefault, by: lockout.ByOperator, after: 34 * time.Second,
@@ -100,7 +112,7 @@ func TestAllow(t *testing.T) {
 		},
 		"two crashes close the guard": {
 			ledger: accounttest.Spent(enginePending, enginePending), policy: byDefault, by: lockout.ByEngine, after: time.Hour,
-			want: lockout.Decision{Denial: lockout.DenyUnansweredTooOften},
+			want: lockout.Decision{Denial: lockout.DenyUnansweredTooOften, Until: accounttest.Start.Add(4 * time.Hour)},
 		},
 		"a new password may be tried once, on a person's budget": {
 			ledger: accounttest.Spent(engineRefused, engineRefused).AfterPasswordWrite("", byDefault, accounttest.Start),
@@ -191,8 +203,8 @@ func TestRefundKeepsOtherCharges(t *testing.T) {
 	}
 }
 
-// In any order of events, the engine alone never causes more refused or unanswered logins in a row than its budget, and operators
-// never cause more than theirs within a window.
+// In any order of events, the engine alone never causes more refused or unanswered logins in a row than its budget, and one more if
+// they got no answer. Operators never cause more than theirs within a window.
 func TestBudgetsHoldInEveryOrder(t *testing.T) {
 	t.Parallel()
 	p := defaultLimits
@@ -211,7 +223,8 @@ func TestBudgetsHoldInEveryOrder(t *testing.T) {
 
 	var walk func(l lockout.Ledger, now time.Time, depth, engine int, people []time.Time)
 	walk = func(l lockout.Ledger, now time.Time, depth, engine int, people []time.Time) {
-		if engine > p.LoginFailureBudget {
+		lost := len(l.Charges)-l.RefusedLogins() >= p.LoginFailureBudget
+		if engine > p.LoginFailureBudget+1 || (engine > p.LoginFailureBudget && !lost) {
 			t.Fatalf("the engine caused %d: %+v", engine, l)
 		}
 
@@ -365,7 +378,9 @@ func TestAllowByEvidence(t *testing.T) {
 		},
 		"active again, spent on no answer": {
 			active(accounttest.EngineUnanswered, accounttest.EngineUnanswered), byDefault, 2 * time.Hour,
-			[2]lockout.Decision{{Denial: lockout.DenyUnansweredTooOften}, {ChargeTo: lockout.ByOperator, PingFirst: true}},
+			[2]lockout.Decision{
+				{Denial: lockout.DenyUnansweredTooOften, Until: accounttest.Start.Add(4 * time.Hour)}, {ChargeTo: lockout.ByOperator, PingFirst: true},
+			},
 		},
 		"no evidence: the hold runs": {
 			after(accounttest.Counted(1), accounttest.EngineRefused), byDefault, time.Minute,

@@ -67,7 +67,7 @@ func (l Ledger) holdWithoutEarlyRetry(limits Limits, now time.Time) (end time.Ti
 	case start.Before(l.UnlockDelayEnds(limits)):
 		// The refusal came before an unlock, or so soon after one that Oracle's API may still have treated the account as locked.
 		return time.Time{}, false
-	case limits.HoldPeriod == 0, l.ReaderFailuresExhaustBudget():
+	case limits.HoldPeriod == 0:
 		return time.Time{}, true
 	}
 

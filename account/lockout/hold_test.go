@@ -31,7 +31,7 @@ func TestHoldIsShortenedIfRetryIsSafe(t *testing.T) {
 		"four of five left":   {counted(1, new(5)), account.Day, time.Hour},
 		"never locks":         {counted(1, new(0)), account.Day, time.Hour},
 		"others failed too":   {counted(2, new(5)), account.Day, account.Day},
-		"two of three left":   {counted(1, new(3)), account.Day, account.Day},
+		"two of three left":   {counted(1, new(3)), account.Day, 0},
 		"unknown threshold":   {counted(1, nil), account.Day, account.Day},
 		"refusal not counted": {uncounted, account.Day, account.Day},
 		"no directory":        {accounttest.Spent(accounttest.EngineRefused), account.Day, account.Day},

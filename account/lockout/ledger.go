@@ -191,14 +191,15 @@ func (l Ledger) WithChargesOf(other Ledger) Ledger {
 		l = l.WithoutCharge(charge.ID)
 	}
 
+	l.ReaderFailures = max(l.ReaderFailures, other.ReaderFailures)
 	l.Charges = slices.Concat(other.Charges, l.Charges)
 	slices.SortStableFunc(l.Charges, func(a, b Charge) int { return a.Time.Compare(b.Time) })
 	return l
 }
 
-// Empty reports whether the ledger has no failure of the engine or of operators, no unlock to wait for, and no replaced password.
+// Empty reports whether the ledger has no failed login, no unlock to wait for, and no replaced password.
 func (l Ledger) Empty() bool {
-	hasFailures := len(l.Charges) > 0 || len(l.RejectedPasswords) > 0 || l.PingFirst
+	hasFailures := len(l.Charges) > 0 || l.ReaderFailures > 0 || len(l.RejectedPasswords) > 0 || l.PingFirst
 	needsUnlockDelay := l.SeenLocked || l.SeenInactive || !l.UnblockedAt.IsZero()
 	return !hasFailures && !needsUnlockDelay && len(l.ReplacedPasswords) == 0
 }

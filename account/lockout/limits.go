@@ -19,8 +19,8 @@ type Limits struct {
 // Oracle usually locks an account.
 const MaxLoginBudget = 2
 
-// MaxInARow limits consecutive refused or unanswered logins by the engine and operators together. The budgets are not enough,
-// because operators get new attempts after each OperatorLoginWindow.
+// MaxInARow limits consecutive refused or unanswered logins by the engine, operators and readers together. The budgets are not
+// enough, because operators get new attempts after each OperatorLoginWindow.
 const MaxInARow = 4
 
 // reservedAttempts is the number of attempts that the guard leaves to other clients when it relies on a directory's failure count to allow

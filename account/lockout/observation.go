@@ -107,13 +107,20 @@ func (l Ledger) withActiveStatus(active oracle.Tristate, now time.Time) Ledger {
 		l.SeenInactive = true
 		l.UnblockedAt = time.Time{}
 
-	case active == oracle.Yes && l.SeenInactive: // The user was reactivated, so the engine may log in again within its budget.
+	case active == oracle.Yes && l.SeenInactive: // A reactivation allows a retry, but Oracle's count stays.
 		l.SeenInactive = false
-		l.ReaderFailures = 0 // some pods show a locked user as inactive, so this may be an unlock
 		if l.UnblockedAt.IsZero() && !l.SeenLocked {
 			l.UnblockedAt = now
 		}
 	}
+	return l
+}
+
+// WithSeenBlock notes a lock or a deactivation that a round of lookups has shown. If it has ended by the next check, that check then waits
+// for UnlockDelay.
+func (l Ledger) WithSeenBlock(status oracle.UserStatus) Ledger {
+	l.SeenLocked = l.SeenLocked || status.Locked == oracle.Yes
+	l.SeenInactive = l.SeenInactive || status.Active == oracle.No
 	return l
 }
 

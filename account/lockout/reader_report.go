@@ -9,8 +9,6 @@ type ReaderReport struct {
 	// ReaderTestLoginRefused means that the application tested the password in place of the engine's check, and that Oracle refused it. The
 	// test used the attempt that is reserved for that check. FailedLogins includes the test.
 	ReaderTestLoginRefused bool
-	// LoginAcceptedAgain means that Oracle has accepted a login of the application since the failures that it reported earlier.
-	LoginAcceptedAgain bool
 }
 
 // A Reporter is the reader of creds/ that sent a Report.
@@ -29,14 +27,8 @@ type ReporterEntity struct {
 // the engine's budget. More would also take the attempts of operators, and let a reader grow the ledger without limit.
 const maxChargesByReports = MaxLoginBudget
 
-// WithReaderReport records an application's report about a credential, and reports whether the ledger has changed.
+// WithReaderReport records an application's failed logins with a credential, and reports whether the ledger has changed.
 func (l Ledger) WithReaderReport(r ReaderReport, credential Subject, chargeID string, now time.Time) (next Ledger, changed bool) {
-	if r.LoginAcceptedAgain {
-		changed = l.ReaderFailures > 0
-		l.ReaderFailures = 0
-		return l, changed
-	}
-
 	// If Oracle refused the application's test of the password, charge the test to the engine's budget. Otherwise the engine's own check
 	// could be the login that locks the account.
 	failures := r.FailedLogins
@@ -56,31 +48,30 @@ func (l Ledger) WithReaderReport(r ReaderReport, credential Subject, chargeID st
 	return l, changed
 }
 
-// ReaderFailuresExhaustBudget reports whether the failed logins that applications reported leave no room for another check by the engine.
-// The reports are not needed once the directory has counted a refusal.
-func (l Ledger) ReaderFailuresExhaustBudget() bool {
-	if l.ReaderFailures <= 0 || l.DirectoryCountedRefusal {
-		return false
-	}
-	return l.ReaderFailures+len(l.Charges) >= MaxInARow
+// AfterReaderLogin records that Oracle accepted a login which an application began at the given time, and reports whether the ledger has
+// changed. That login has reset Oracle's count. Refusals of the stored password stay, because only the engine's own login ends a hold.
+func (l Ledger) AfterReaderLogin(began time.Time) (next Ledger, changed bool) {
+	next = l
+	next.ReaderFailures = 0
+	next.Charges = without(l.Charges, func(c Charge) bool {
+		ofOtherPassword := c.State == ChargeRefused && c.OtherPassword && !c.Token
+		return (c.State == ChargeUnanswered || ofOtherPassword) && !c.Time.After(began)
+	})
+	return next, l.ReaderFailures > 0 || len(next.Charges) < len(l.Charges)
 }
 
-// ReaderFailuresRiskLock reports whether the next failed login may lock the account: Oracle has refused a login, and the charges and
-// the failures that applications reported add up to MaxInARow or more. A higher sum does not prove a lock, because Oracle may not have
-// counted every failure. It returns false if the directory's own count can be trusted.
-func (l Ledger) ReaderFailuresRiskLock() bool {
-	return l.ReaderFailures > 0 && l.RefusedLogins() > 0 && l.ReaderFailures+len(l.Charges) >= MaxInARow && !l.hasTrustedDirectoryCount()
+// ReadersStopped reports whether applications have reported failed logins, and the count is so high that they send no more.
+func (l Ledger) ReadersStopped() bool { return l.ReaderFailures > 0 && l.AtSpareAttempt() }
+
+// ForRotatedPassword returns the ledger by which the guard decides whether a rotation may verify its own new password. The failures of
+// readers do not prevent that login, because nothing else could make the new password current. The result must not be stored.
+func (l Ledger) ForRotatedPassword() Ledger {
+	l.ReaderFailures = 0
+	return l
 }
 
 // UnlockClearedReaderFailure reports whether an unlock has already cleared the failed logins that an application had at failedAt.
 // Applications repeat their report until the password works, so the same failures would otherwise be counted again.
 func (l Ledger) UnlockClearedReaderFailure(failedAt time.Time) bool {
 	return l.ReaderFailures == 0 && failedAt.Before(l.UnblockedAt)
-}
-
-// overMaxWithReaderFailures reports whether the charges and the failures that applications reported exceed MaxInARow, and no unlock or
-// release has followed. Not even a rotation may log in then. At exactly MaxInARow, a rotation may still log in once to verify its new
-// password.
-func (l Ledger) overMaxWithReaderFailures() bool {
-	return l.ReaderFailuresExhaustBudget() && l.UnblockedAt.IsZero() && l.ReaderFailures+len(l.Charges) > MaxInARow
 }

@@ -62,11 +62,10 @@ func (l Ledger) refusedAfterLockExpiry(limits Limits) bool {
 }
 
 // AsOf returns the ledger as of now. If the lock has expired, it clears the lock and the failures that the directory and applications have
-// counted, but not the charges. Otherwise it cancels the retry after an unlock or a release if applications' failures have left only one
-// attempt. LockEnds, LockEnded and Allow give the same answers for the result as for l. The result must not be stored.
+// counted, but not the charges. LockEnds, LockEnded and Allow give the same answers for the result as for l. The result must not be stored.
 func (l Ledger) AsOf(limits Limits, now time.Time) Ledger {
 	if !l.LockEnded(limits, now) {
-		return l.withoutRetryAtLastAttempt(now)
+		return l
 	}
 
 	unlocked := *l.Observation
@@ -78,15 +77,6 @@ func (l Ledger) AsOf(limits Limits, now time.Time) Ledger {
 	l.Observation = &unlocked
 	l.SeenLocked = false
 	l.ReaderFailures = 0
-	return l
-}
-
-// withoutRetryAtLastAttempt cancels the retry that follows an unlock or a release, if that retry would use the account's last attempt. It
-// changes nothing while a login is in flight, because that login may be the retry.
-func (l Ledger) withoutRetryAtLastAttempt(now time.Time) Ledger {
-	if l.ReaderFailuresRiskLock() && !l.inFlight(now) {
-		l.UnblockedAt = time.Time{}
-	}
 	return l
 }
 
@@ -120,15 +110,15 @@ func (l Ledger) WithUnlockDelayAfterRefusal(before Ledger, limits Limits, releas
 	}
 
 	// The delay starts again each time an operator releases the hold.
-	if released && limits.UnlockDelay > 0 {
+	if released && limits.UnlockDelay > 0 && !l.ConsecutiveFailuresAtMax() {
 		l.UnblockedAt = now
 	}
-	return l.withoutRetryAtLastAttempt(now)
+	return l
 }
 
 // AwaitsRetryAfterUnlock reports whether the account was unlocked or released, and the engine's limits still allow the retry that follows.
 func (l Ledger) AwaitsRetryAfterUnlock(limits Limits) bool {
-	return !l.UnblockedAt.IsZero() && !l.EngineBudgetSpent(limits) && !l.ConsecutiveFailuresAtMax() && !l.ReaderFailuresRiskLock()
+	return !l.UnblockedAt.IsZero() && !l.EngineBudgetSpent(limits) && !l.ConsecutiveFailuresAtMax()
 }
 
 // StillRefusedAfterRelease reports whether Oracle still refused the stored password UnlockDelay after an unlock or an operator's login.

@@ -24,6 +24,7 @@ type actionKind int
 const (
 	noAction actionKind = iota
 	otherAction
+	checkAction
 	releaseAction               // logs in with the stored password
 	releaseWithCountResetAction // logs in with the stored password, and confirms that Oracle's failure count is 0 again
 	adoptAction                 // logs in with a password that a person enters, which may be the stored one
@@ -131,7 +132,15 @@ func (t commandTarget) patch(fields ...string) action {
 }
 
 func (t messageInput) checkCommand() action {
-	return unclassifiedAction(t.Mount.Write("check/" + t.Integration.Name))
+	return action{kind: checkAction, command: t.Mount.Write("check/" + t.Integration.Name)}
+}
+
+// progressCommand returns the action that shows how a repair stands while the guard allows no login. A check can then only query a directory.
+func (t messageInput) progressCommand() action {
+	if t.Integration.Directory != "" {
+		return t.checkCommand()
+	}
+	return unclassifiedAction(t.Mount.Read("status/" + t.Integration.Name))
 }
 
 func rotateCommand(s account.Snapshot) action {

@@ -47,7 +47,7 @@ func (t messageInput) withManualPasswordRepair(d diagnosis, steps string, a acti
 	case a.kind == storeUnverifiedAction:
 		// The write sends no login that would show when Oracle accepts the password, so the step itself tells the person to wait.
 		d = d.do(Paragraph(step, t.startApplicationsStep()), a).withFollowUpStep("Before that, update applications that keep a copy.")
-	case t.domainShowsNoCause():
+	case t.domainShowsNoCause() && !t.ReleaseNeedsCountReset(t.now): // the steps have no unlock
 		d = d.do(step, a).withFollowUpStep("Start them when the engine has logged in.")
 	default:
 		d = d.do(Paragraph(step, unlockWaitText(t.Snapshot)), a).
@@ -208,7 +208,7 @@ func (t messageInput) withoutFutileLogin(d diagnosis) diagnosis {
 	}
 	if until, waiting := t.Ledger.ActiveUnlockDelayEnd(t.Policy.Limits, t.now); waiting {
 		return t.withStepsWhileAppsStopped(d,
-			t.unlockClauseIfReleaseFailed()+"wait until "+clock.Stamp(until)+", and run a check, which shows the next step", t.checkCommand())
+			t.unlockClauseIfReleaseFailed()+"wait until "+clock.Stamp(until)+", and run the command, which shows the next step", t.progressCommand())
 	}
 	return d
 }

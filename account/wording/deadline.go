@@ -49,7 +49,7 @@ func (t messageInput) withPasswordLoginsEndAdvice(d diagnosis) diagnosis {
 // assumes that somebody has changed the password, unless Oracle has refused a new password too.
 func (t messageInput) passwordLoginsEnded() diagnosis {
 	due := t.NextPasswordCheckAt(t.now)
-	triesAgain := !due.IsZero() && !t.Ledger.EngineBudgetSpent(t.Policy.Limits)
+	triesAgain := !due.IsZero() && !t.HeldIndefinitely(t.now)
 
 	cause := t.loginRejectedClause() + ", but accepts its token"
 	d := t.withChangedElsewhereRepair(because(cause + t.passwordRefusalCauseClause()).note(t.migrationNote()))
@@ -86,11 +86,8 @@ func (t messageInput) withReleaseAlternative(d diagnosis) diagnosis {
 	d.step += " If Oracle accepts passwords again, release the account instead."
 
 	release := diagnosis{action: t.target().release()}
-	switch {
-	case t.ReleaseNeedsCountReset(t.now):
+	if t.ReleaseNeedsCountReset(t.now) {
 		release = t.withStepsWhileAppsStopped(release, resetCountClause+", and confirm that to the engine", t.target().releaseWithCountReset())
-	case t.Ledger.ReaderFailuresExhaustBudget():
-		release.step = mayLockCause
 	}
 	return d.note(release.alternativeRepairText("To release the account"))
 }

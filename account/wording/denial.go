@@ -25,7 +25,10 @@ func DenialText(d lockout.Decision) string {
 	case lockout.DenyHeldForPerson:
 		return "Oracle rejected the last logins, so the engine waits for another password, or for a release"
 	case lockout.DenyUnansweredTooOften:
-		return "the last logins got no response and may count as failed, so the engine waits for a release"
+		if d.Until.IsZero() {
+			return "the last logins got no response and may count as failed, so the engine waits for a release"
+		}
+		return "the last logins got no response and may count as failed, so the engine waits until " + clock.Stamp(d.Until) + ", or for a release"
 	case lockout.DenyPasswordRefused:
 		return fmt.Sprintf("Oracle rejected this password before, so it is held until %s: write the right one", clock.Stamp(d.Until))
 	case lockout.DenyLocked:
@@ -77,9 +80,6 @@ func DenialTextFor(o account.PasswordOwner, d lockout.Decision, side account.Sid
 	case lockout.DenyRefusedInARow:
 		remedy = "; if the stored password is right, then run `" + t.releaseWithCountReset().command +
 			"`, and otherwise send count_reset=true with action=adopt"
-		if d.DeniedForReaderFailures {
-			remedy += "; after an outage of the whole pod, that is needed for only one user, and then a plain release tests the others"
-		}
 	case lockout.DenyLastAttempt:
 		if o.Kind == account.OwnerIntegration {
 			return DenialText(d) + "; if the directory is wrong, remove it with `" + t.patch("directory=null").command + "`"
@@ -139,18 +139,6 @@ func passwordWriteDenialText(o account.PasswordOwner, d lockout.Decision, side a
 	}
 
 	return DenialText(d) + store
-}
-
-// ResetFirstAdvice returns the advice for a release of a whole pod that is denied because each account may have only one attempt left. The
-// operator resets Oracle's failure count for the account of s. Once that account has logged in, the release can test the others. The
-// commands have shell.AnyMount for the mount.
-func ResetFirstAdvice(s account.Snapshot, d lockout.Decision) string {
-	s.Mount = shell.AnyMount
-	return fmt.Sprintf("after the failed logins of applications, one more may lock each account. If the pod had an outage that is over, "+
-		"reset Oracle's count only for %s (user %s): %s, then %s%s, and run `%s`. When that user has logged in, repeat this command "+
-		"without count_reset. If the pod had no outage, follow the status of each, as with `%s`",
-		s.Integration.Name, s.Integration.Username, stopSendersClause, resetCountClause, operatorBudgetWaitClause(d),
-		targetOf(s).releaseWithCountReset().command, s.Mount.Read("status/"+s.Integration.Name))
 }
 
 // ReleaseCommand returns the command that logs in with the stored password of one of the owner's accounts, with shell.AnyMount for the mount.

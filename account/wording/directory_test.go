@@ -95,7 +95,7 @@ func TestDirectoryStatusOf(t *testing.T) {
 		"held, and never asked": {
 			fusion,
 			account.DirectoryHealth{},
-			accounttest.Spent(accounttest.EngineUnanswered, accounttest.EngineUnanswered), byDefault,
+			accounttest.Spent(accounttest.EngineUnanswered, accounttest.EngineUnanswered, accounttest.EngineUnanswered), byDefault,
 			account.DirectoryHeld, "by itself",
 		},
 		"refused, and not held": {

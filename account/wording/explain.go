@@ -57,7 +57,7 @@ func inputFor(s account.Snapshot, v account.Verdict, now time.Time) messageInput
 // would refuse, and recommends tokens where they make the password unnecessary.
 func (t messageInput) diagnoseWithSafeRepair() diagnosis {
 	d := t.diagnoseReason()
-	repaired := t.withoutFutileLogin(t.withNearLockoutRepair(d))
+	repaired := t.withActionThatSends(t.withoutFutileLogin(t.withNearLockoutRepair(d)))
 	if t.prefersRetirement() {
 		return t.withRetirementRepair(d).note(t.repairInsteadOfRetireNote(repaired))
 	}
@@ -93,7 +93,9 @@ func (t messageInput) withStaleStatusCaveats(d diagnosis) diagnosis {
 	}
 	if failed := inconclusiveCheckText(t.Snapshot, t.record, t.verdict); failed != "" {
 		d.effect = failed
-		d.action = cmp.Or(d.action, t.checkCommand())
+		if !t.Hold(t.now).Held && !t.ChecksBarred() {
+			d.action = cmp.Or(d.action, t.checkCommand())
+		}
 	}
 	return d
 }
@@ -108,21 +110,16 @@ const (
 // withNearLockoutRepair returns d, or the repair that must come first if the account is so near a lock that the guard allows no login.
 func (t messageInput) withNearLockoutRepair(d diagnosis) diagnosis {
 	switch {
-	case t.Integration.NoPassword || t.verdict.State == account.StatePaused || t.verdict.Reason == account.ReasonDisabledInVault:
+	case t.verdict.State == account.StatePaused || t.verdict.Reason == account.ReasonDisabledInVault:
+	case t.Integration.NoPassword:
+		return t.withStoppedTokenChecksRepair(d)
 	case t.Integration.Directory != "" && t.Ledger.AtLastAttempt(t.now):
 		return t.withOneAttemptLeftRepair(d).caution(lastAttemptCause).note("If the directory is wrong, remove it from the integration.")
-	case t.PasswordLoginsEnded():
-	case lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByOperator, t.now).Denial == lockout.DenyRefusedInARow:
-		return t.withCountResetRepair(d)
-	case t.hasActionForThisAccount(d, releaseAction) && t.ReleaseNeedsCountReset(t.now):
-		return t.withCountResetRepair(d)
-	case !t.Ledger.ReaderFailuresExhaustBudget() || t.Ledger.AnyPending():
-	case d.changePasswordCommand != "":
-		// The manual steps move to a warning of their own, so they must mention the risk too.
-		d.step = Paragraph(d.step, mayLockCause)
+	case t.PasswordLoginsEnded(), !t.ReleaseNeedsCountReset(t.now):
+	case d.action.kind == rotateAction && !t.RotationNeedsCountReset(t.now):
 		return d.caution(mayLockCause)
 	default:
-		return d.caution(mayLockCause)
+		return t.withCountResetRepair(d)
 	}
 
 	return d
@@ -148,13 +145,13 @@ func (t messageInput) withCountResetRepair(d diagnosis) diagnosis {
 	switch {
 	case t.isPasswordExpiredOrReplaced():
 		return t.withManualPasswordRepair(d, renewAndReset, t.target().enterPasswordAction(countResetField)).caution(mayLockCause)
-	case t.record.LastLoginResult == account.LoginRefused && (!t.ApplicationsFollowRotations() || t.changePasswordReplacesRelease()) &&
+	case t.record.LastLoginResult == account.LoginRefused && (!t.ApplicationsFollowRotations() || t.changePasswordCommandHelps()) &&
 		!t.verdict.AboutTokens() && !t.firstTokenNeedsCountReset():
 		d = t.withOnlyVaultRefusedCaveat(t.withManualPasswordRepair(d, resetCountClause+", and "+enterValid, t.target().enterPasswordAction(countResetField))).
 			caution(mayLockCause)
 		// The stored password may be right although no person knows it, so offer a command that does not ask for it.
-		if t.ApplicationsFollowRotations() {
-			d = d.note(offerCommandText("If the stored password is right, "+resetCountClause+"; to confirm that", t.target().releaseWithCountReset()))
+		if right := t.offerReleaseText("If the stored password is right"); !slices.Contains(d.notes, right) {
+			d = d.note(right)
 		}
 		return d
 	}
@@ -172,7 +169,7 @@ func (t messageInput) pauseText() string {
 // user's logins waiting for an operator. Otherwise it returns "".
 func (t messageInput) releaseWholePodAdvice() string {
 	outage := slices.Contains([]account.Reason{account.ReasonLoginRefused, account.ReasonLoginUnanswered, account.ReasonTokenRefused}, t.verdict.Reason)
-	if !outage || !t.HeldIndefinitely(t.now) || t.PasswordLoginsEnded() {
+	if !outage || !t.HeldIndefinitely(t.now) || t.PasswordLoginsEnded() || t.AllowRelease(false, t.now).Denial != lockout.Allowed {
 		return ""
 	}
 	return offerCommandText("If the whole pod had an outage that is over",
@@ -187,7 +184,7 @@ func (t messageInput) neverChecked() diagnosis {
 	if t.verdict.AboutTokens() {
 		return t.tokenNeverChecked()
 	}
-	if expiredByAge := t.verdict.RaisedToCritical; expiredByAge { // an unverified password is critical only if it has expired by its age
+	if t.PasswordExpired(t.now) {
 		expired := because("This password has not been verified yet, and by its age it expired on " + clock.Stamp(t.Expiry()) + ".")
 		return t.withExpiredPasswordRepair(expired).note(wrongDateNote)
 	}
@@ -269,7 +266,11 @@ func (t messageInput) unlocked() diagnosis {
 
 	until, waiting := t.Ledger.ActiveUnlockDelayEnd(t.Policy.Limits, t.now)
 	if waiting {
-		d = d.do(t.waitAfterUnlockStep(), t.checkCommand()).withFollowUpStep(t.retryAfterUnlockText(until))
+		progress := t.progressCommand()
+		if until.Before(t.Integration.PausedUntil) {
+			progress = t.checkCommand()
+		}
+		d = d.do(t.waitAfterUnlockStep(), progress).withFollowUpStep(t.retryAfterUnlockText(until))
 	} else {
 		d = d.do("The engine logs in with the next check, or at once if you release the hold.", t.target().release())
 	}
@@ -338,6 +339,15 @@ func (t messageInput) unlockDelayCause() string {
 	return fmt.Sprintf("The hold on %s was released.", user)
 }
 
+// earlyReleaseOfferText returns the sentence that offers a release before unlock_delay is over. It returns "" if that release would take the
+// spare attempt. The end of a lock resets the count, but a reactivation does not.
 func (t messageInput) earlyReleaseOfferText() string {
-	return offerCommandText("If you know that your pod accepts logins right after an unlock", t.target().release())
+	const condition = "If you know that your pod accepts logins right after an unlock"
+	switch {
+	case t.verdict.Reason == account.ReasonLocked:
+		return offerCommandText(condition, t.target().release())
+	case t.Ledger.AtSpareAttempt():
+		return ""
+	}
+	return t.offerReleaseText(condition)
 }

@@ -555,8 +555,9 @@ func TestUnverifiedRotationPromisesNoLoginThatTheGuardDenies(t *testing.T) {
 		s.Ledger = accounttest.Spent(accounttest.EngineUnanswered)
 		s.Ledger.ReaderFailures = 3
 		s.Integration.Rotation = account.RotationStatus{Phase: account.PhaseUnverified, NewPasswordServed: true, BeganAt: accounttest.Start}
+		s.Integration.Rotation.NewPasswordRefusals = 1
 	}
 	checkMessages(t, map[string]messageCase{
-		"a fusion directory": {[]accounttest.Change{accounttest.WithDirectory, stopped}, []string{"action=release>"}, "The engine logs in"},
+		"a fusion directory": {[]accounttest.Change{accounttest.WithDirectory, stopped}, []string{"count_reset=true>"}, "The engine logs in"},
 	})
 }

@@ -36,7 +36,7 @@ func (t messageInput) locked() diagnosis {
 
 func (t messageInput) inactive() diagnosis {
 	steps := "activate or unlock the user in Fusion"
-	// An activation makes the engine forget the applications' failed logins, but only an unlock resets Oracle's count of them.
+	// Only an unlock resets Oracle's count of the applications' failed logins.
 	if t.Ledger.ReaderFailures > 0 {
 		steps = "activate the user, lock and unlock it"
 	}

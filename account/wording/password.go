@@ -147,6 +147,7 @@ func (t messageInput) withChangedElsewhereRepair(d diagnosis) diagnosis {
 // integration, whose password nobody else should have changed.
 func (t messageInput) withUnexplainedRefusalRepair(d diagnosis) diagnosis {
 	first := "unlock or activate the user if necessary, and "
+	unlockAndWait := "unlock or activate the user if necessary, wait " + formatDuration(t.Policy.UnlockDelay) + " after an unlock, and "
 	switch standby := t.Integration.Rotation.IsStandbyAccount; {
 	case t.domainShowsNoCause() && standby: // a standby needs no step that stops applications, and the domain rules out a lock
 		first = ""
@@ -154,20 +155,22 @@ func (t messageInput) withUnexplainedRefusalRepair(d diagnosis) diagnosis {
 		first = "and "
 	case standby && t.Policy.UnlockDelay > 0:
 		// The repair of a standby has no follow-up step that mentions unlock_delay, so name the wait here.
-		first = "unlock or activate the user if necessary, wait " + formatDuration(t.Policy.UnlockDelay) + " after an unlock, and "
+		first = unlockAndWait
 	}
 
 	release := t.target().release()
-	right := offerCommandText("If the stored password is right", release)
+	right := t.offerReleaseText("If the stored password is right")
 	switch {
 	case t.Integration.Rotation.Pair && t.prefersRotation() && !t.pairRotationMayBreakApps() && !t.directoryNeedsRepair():
 		stopped := t.withStepsWhileAppsStopped(d, first+"rotate the password", rotateCommand(t.Snapshot))
 		return t.withRotationRepair(d, Paragraph(stopped.step, stopped.followUpStep)).note(right, t.storeManualPasswordNote())
 	case !t.ApplicationsFollowRotations() || !t.Integration.Rotation.AnyPasswordEverWorked:
 		return t.withRotationAlternative(t.withManualPasswordRepair(d, first+enterValid, t.target().enterPasswordAction()).note(right))
-	case t.changePasswordReplacesRelease(), t.changePasswordCommandHelps() && t.Ledger.ReaderFailuresExhaustBudget():
+	case t.changePasswordReplacesRelease(), t.changePasswordCommandHelps() && t.ReleaseNeedsCountReset(t.now):
 		// change-password can keep the stored password, so it helps even if no person knows that password.
 		return t.withOnlyVaultRefusedCaveat(t.withEnterPasswordRepair(d, first))
+	case t.Ledger.AtSpareAttempt() && t.Policy.UnlockDelay > 0 && !t.domainShowsNoCause(): // no retry follows a release that comes too early
+		first = unlockAndWait
 	}
 	return t.withRotationAlternative(
 		t.withAdviceIfReleaseFailed(t.withStepsWhileAppsStopped(d, first+"release the hold", release)).note(t.storeManualPasswordNote()))
@@ -199,7 +202,7 @@ func (t messageInput) withOnlyVaultRefusedCaveat(d diagnosis) diagnosis {
 // helped. The clause first begins the steps.
 func (t messageInput) withEnterPasswordRepair(d diagnosis, first string) diagnosis {
 	d = t.withManualPasswordRepair(d, first+"enter the valid password"+t.ifPasswordUnknownAdvice(), t.target().enterPasswordAction())
-	return t.withRotationAlternativeIf(d.note(offerCommandText("If the stored password is right", t.target().release())), ifPasswordUnknownClause)
+	return t.withRotationAlternativeIf(d.note(t.offerReleaseText("If the stored password is right")), ifPasswordUnknownClause)
 }
 
 // withAdviceIfReleaseFailed returns d with advice on what to try next, if Oracle still rejects a managed integration after a release. The
@@ -270,7 +273,7 @@ func (t messageInput) withStandbyRepairFirst(d diagnosis) diagnosis {
 		d.step = must + "one more failed login locks it: " + signIn
 	case status.Active == oracle.No:
 		d.step = Paragraph(must+"it is not active: activate or unlock the user first.", wait)
-	case l.ConsecutiveFailuresAtMax():
+	case t.RotationNeedsCountReset(t.now):
 		return d.do(must+"its last four logins failed: "+signIn, targetOf(*t.Standby).releaseWithCountReset())
 	}
 
@@ -285,7 +288,7 @@ func (t messageInput) tryKnownPasswordsNote(withStored bool) string {
 	offer := func(applies bool, action, password string) {
 		switch {
 		case applies && offers == nil:
-			offers = append(offers, "If "+password+" is valid"+commandPrefix+t.target().reconcile(otherAction, "action="+action).command+"`")
+			offers = append(offers, offerLoginClause(t.Snapshot, "If "+password+" is valid", t.target().reconcile(otherAction, "action="+action), t.now))
 		case applies:
 			offers = append(offers, "for "+password+", use action="+action)
 		}

@@ -12,6 +12,7 @@ import (
 // Effects on applications that several messages share.
 const (
 	stillWorkEffect = "Applications still work."
+	unknownEffect   = "It is not known whether applications work."
 	tokensEndEffect = "Applications that read tokens lose access when theirs expires."
 )
 
@@ -32,8 +33,8 @@ func (t messageInput) impactText() string {
 	case account.ReasonUnverified, account.ReasonUnconfirmed:
 		return t.unverifiedRotationEffect()
 	case account.ReasonNeverChecked, account.ReasonStorageFailing, account.ReasonHostNotAllowed, account.ReasonBlockedByFirewall,
-		account.ReasonRequestForbidden, account.ReasonNoOracleAPI, account.ReasonTLSFailure:
-		return "It is not known whether applications work."
+		account.ReasonRequestForbidden, account.ReasonNoOracleAPI, account.ReasonTLSFailure, account.ReasonLoginsHeld:
+		return unknownEffect
 	case account.ReasonAllModulesForbidden:
 		return "Applications get no data."
 	case account.ReasonModuleForbidden, account.ReasonModuleNotFound, account.ReasonModuleError:
@@ -55,7 +56,7 @@ func (t messageInput) impactText() string {
 	case v.Reason == account.ReasonStandbyTrouble && t.StandbyCopyExpiresSoon(t.now):
 		return "Applications with an outdated copy lose access."
 	case v.State.LoginWorks():
-		return stillWorkEffect
+		return t.stillWorkEffectIfChecked()
 	case v.State == account.StateUnreachable:
 		return "Applications probably cannot reach Oracle."
 	}
@@ -73,6 +74,14 @@ func (t messageInput) impactText() string {
 		}
 	}
 	return "Applications cannot log in."
+}
+
+// stillWorkEffectIfChecked says that applications work, unless the guard has stopped the checks that would show that.
+func (t messageInput) stillWorkEffectIfChecked() string {
+	if t.Ledger.AtLastAttempt(t.now) {
+		return unknownEffect
+	}
+	return stillWorkEffect
 }
 
 // diagnoseReason returns the diagnosis that follows from the verdict's reason alone, without its effect.
@@ -167,8 +176,11 @@ func (t messageInput) diagnosePodOrEngineReason() diagnosis {
 	case account.ReasonConfigurationTrouble:
 		return configurationTrouble(t.Snapshot, t.now)
 	case account.ReasonLoginsHeld:
+		if t.Integration.NoPassword {
+			return because(tokensHeldClause + ".") // withStoppedTokenChecksRepair adds the repair
+		}
 		return because(fmt.Sprintf("The engine neither checks nor rotates, because %d logins failed or got no response after the stored "+
-			"password had worked.", len(t.Ledger.Charges))).
+			"password had worked.", t.Ledger.FailedLogins())).
 			do("Release the hold, which logs in with the stored password.", t.target().release())
 	default:
 		return t.diagnoseByTokenKind()

@@ -18,7 +18,7 @@ func (t messageInput) rotationUnresolved() diagnosis {
 	if t.Standby == nil {
 		return t.withManualPasswordRepair(d, t.unlockStep()+setAndStore, d.action)
 	}
-	if lockout.Allow(t.Standby.Ledger, t.Policy.Limits, lockout.ByOperator, t.now).Denial == lockout.DenyRefusedInARow {
+	if t.Standby.ReleaseNeedsCountReset(t.now) {
 		return d.do(countResetStep, targetOf(*t.Standby).releaseWithCountReset()).caution(mayLockCause)
 	}
 
@@ -43,7 +43,7 @@ func (t messageInput) unverifiedRotationEffect() string {
 	case r.NewPasswordServed || r.Propagating():
 		return "Applications already read the new password."
 	case r.Pair:
-		return stillWorkEffect
+		return t.stillWorkEffectIfChecked()
 	}
 	return "Applications still read the previous password, which Oracle may reject by now."
 }
@@ -55,8 +55,8 @@ func (t messageInput) rotationUnverified() diagnosis {
 	step := rotationResumeTimeText(t.Snapshot, t.now)
 	if r := t.Integration.Rotation; !r.NewPasswordServed && !r.Propagating() && !r.Pair {
 		step = Paragraph(sentence(t.stopFailingAppsClause()+" until the engine has logged in"), step)
-		d = d.note(offerCommandText("If applications still get in after some minutes, which shows that Oracle changed nothing",
-			t.target().choosePassword(account.UseCurrent)))
+		const unchanged = "If applications still get in after some minutes, which shows that Oracle changed nothing"
+		d = d.note(offerLoginClause(t.Snapshot, unchanged, t.target().choosePassword(account.UseCurrent), t.now) + ".")
 	}
 	return t.withStandbyRepairFirst(d.do(step, targetOf(rotating).release()))
 }
@@ -131,7 +131,7 @@ func (t messageInput) withStandbyAccessRepair(d diagnosis, lacking []oracle.Find
 
 // cannotSettleText returns a sentence that says why the engine cannot find the valid password by itself.
 func cannotSettleText(s account.Snapshot, now time.Time) string {
-	switch lockout.Allow(s.AccountToRotate().Ledger, s.Policy.Limits, lockout.BySettling, now).Denial {
+	switch s.AccountToRotate().AllowLogin(lockout.BySettling, now).Denial {
 	case lockout.DenyHeldForPerson, lockout.DenyUnansweredTooOften:
 		return "The policy's login_failure_budget is used up, so the engine does not log in again."
 	case lockout.DenyRefusedInARow:
@@ -160,7 +160,7 @@ func unlockWaitTextIfRefused(s account.Snapshot) string {
 func rotationResumeTimeText(s account.Snapshot, now time.Time) string {
 	at := s.RotationResumesAt(now)
 	switch {
-	case at.IsZero(), lockout.Allow(s.AccountToRotate().Ledger, s.Policy.Limits, lockout.BySettling, now).Denial.NeedsOperator():
+	case at.IsZero(), s.AccountToRotate().AllowLogin(lockout.BySettling, now).NeedsOperator():
 		return Paragraph("The engine does not log in by itself, so release the hold.", unlockWaitTextIfRefused(s))
 	case at.After(now):
 		return "The engine logs in at " + clock.Stamp(at) + ", or at once if you release the hold."

@@ -77,9 +77,29 @@ func (t messageInput) firstTokenNeedsCountReset() bool {
 // countResetStepForToken returns the step that lets the engine send a token after lockout.MaxInARow failures.
 func (t messageInput) countResetStepForToken() string {
 	if t.Integration.NoPassword {
-		return "Unlock the user in Fusion if necessary, and confirm that to the engine."
+		return "Lock and unlock the user in Fusion, and confirm that to the engine."
 	}
 	return sentence(t.stopFailingAppsClause() + ", " + resetCountClause + ", and confirm that to the engine")
+}
+
+// withStoppedTokenChecksRepair returns d for a user without a password. If the guard has stopped the checks although the last token was not
+// refused, the repair is what lets them resume.
+func (t messageInput) withStoppedTokenChecksRepair(d diagnosis) diagnosis {
+	podUnreachable := t.verdict.State == account.StateUnreachable && d.action.kind == checkAction && !t.record.FailedAtDomain
+	if !t.verdict.State.LoginWorks() && !podUnreachable {
+		return d
+	}
+
+	switch denial := lockout.AllowToken(t.Ledger, t.now).Denial; {
+	case denial == lockout.DenyLastAttempt:
+		return d.do("Stop the application that sends a wrong password, lock and unlock the user, and run a check.", t.checkCommand()).
+			caution(lastAttemptCause)
+	case denial != lockout.DenyRefusedInARow:
+		return d
+	case t.TokenLoginKind() == account.LoginByClientSecret:
+		return d.do("Release the hold, which tests a token.", t.target().release())
+	}
+	return d.do(t.countResetStepForToken(), t.target().releaseWithCountReset()).caution(mayLockCause)
 }
 
 // tokensHeldClause is the clause for a user whose tokens the guard does not let the engine send.
@@ -92,7 +112,7 @@ func (t messageInput) tokenRefused() diagnosis {
 		"and that the user is active in Fusion with the same spelling.", t.Token.SignerName)
 	switch denial := lockout.AllowToken(t.Ledger, t.now).Denial; {
 	case denial == lockout.DenyRefusedInARow:
-		return d.do(step+" Only then release the hold.", t.target().releaseWithCountReset()).note(tokensHeldClause + ".")
+		return d.do(Paragraph(step, t.countResetStepForToken()), t.target().releaseWithCountReset()).note(tokensHeldClause + ".")
 	case denial == lockout.DenyLastAttempt:
 		return d.do(step+" Stop the client whose logins fail, then lock and unlock the user.", t.checkCommand()).note(tokensHeldClause + ".")
 	case t.TokenChecksSuspended():

@@ -7,6 +7,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
@@ -23,12 +24,6 @@ func (t messageInput) noAnswer() diagnosis {
 			note(offerCommandText("To permit that move as an administrator", unclassifiedAction(permit)),
 				offerCommandText("To carry it out", unclassifiedAction(t.Mount.Write("move/"+name))))
 	}
-
-	// Advise a release only for the password. Token checks resume by themselves, and a release would also send the password.
-	denial := lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByEngine, t.now).Denial
-	if !t.verdict.AboutTokens() && (denial == lockout.DenyHeldForPerson || denial == lockout.DenyUnansweredTooOften) {
-		return d.do(d.step+" When it responds, release the hold, because the engine does not log in by itself.", t.target().release())
-	}
 	return d
 }
 
@@ -42,19 +37,25 @@ func (t messageInput) hostNotAllowed() diagnosis {
 		do("Write the whole list again in the mount's config, with this host, or correct server_url.", action{})
 }
 
-// loginUnanswered returns the diagnosis for an engine that has no login left, at least partly because logins got no answer.
+// loginUnanswered returns the diagnosis for an engine that has stopped logging in, although Oracle has not refused the password.
 func (t messageInput) loginUnanswered() diagnosis {
-	if t.Ledger.ReaderFailuresExhaustBudget() {
-		d := because("An application reported failed logins, so the password may be wrong, which can be tested only when the pod is up.")
+	if t.Ledger.ReaderFailures > 0 {
+		d := because("An application reported failed logins, so the password may be wrong, and the engine could not test it.")
 		// After a rotation no person may know the password, so do not ask for it.
 		if t.ApplicationsFollowRotations() && !t.changePasswordCommandHelps() {
-			return t.withStepsWhileAppsStopped(d, "wait until the pod is up, "+resetCountClause+", and confirm that to the engine",
-				t.target().releaseWithCountReset())
+			return t.withStepsWhileAppsStopped(d, "wait until the pod is up, and release the hold", t.target().release())
 		}
 		return t.withEnterPasswordRepair(d, "wait until the pod is up, and ")
 	}
-	return because("Oracle did not respond to the last logins and may have counted them as failed, so the engine waits for a person.").
-		do("When the pod is up, release the hold, which logs in once.", t.target().release())
+
+	const cause = "Oracle did not respond to the last logins and may have counted them as failed, so the engine "
+	next := "tries once more when the pod responds."
+	if engine := t.AllowLogin(lockout.ByEngine, t.now); engine.Denial == lockout.DenyUnansweredTooOften && !engine.NeedsOperator() {
+		next = "tries once more after " + clock.Stamp(engine.Until) + "."
+	} else if engine.Denial != lockout.Allowed {
+		next = "waits for a person."
+	}
+	return because(cause+next).do("When the pod is up, release the hold, which logs in once.", t.target().release())
 }
 
 // podUnreachableClauses returns two clauses: why a pod gave no usable answer, and what to do about it.

@@ -228,7 +228,7 @@ func TestPasswordChangedDaysAgoKeepsItsDate(t *testing.T) {
 			}
 
 			if typos > 0 {
-				script += " store no test no yes"
+				script += " no retry no yes"
 			}
 			f.Advance(72 * time.Hour)
 

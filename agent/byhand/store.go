@@ -36,6 +36,9 @@ func (c *passwordChange) verifyAndStore(ctx context.Context) (step, error) {
 	}
 
 	differed, err := c.store(ctx, true)
+	if err != nil && warningsMentionField([]string{err.Error()}, "count_reset") {
+		return c.storeAfterCountReset, nil
+	}
 	if err != nil {
 		return c.askAfterStoreFailure(ctx, err)
 	}
@@ -46,6 +49,25 @@ func (c *passwordChange) verifyAndStore(ctx context.Context) (step, error) {
 	c.verified = true
 	c.sayf("Oracle has accepted the password, and Vault has stored it.")
 	return c.confirmAndEnable, nil
+}
+
+// storeAfterCountReset handles a password that the guard does not let a write test, because four logins have failed. If Oracle's count was
+// reset since, it stores the password, and tests it with that confirmation.
+func (c *passwordChange) storeAfterCountReset(ctx context.Context) (step, error) {
+	reset, err := c.confirmCountReset(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if !reset {
+		c.sayf("No login was sent. Sign in once with the right password, or lock and unlock the user, and then choose retry.")
+		c.sawRefusalOrLock = true
+		return c.askWhatToDoWithPassword, nil
+	}
+
+	if _, err := c.store(ctx, false); err != nil {
+		return c.askAfterStoreFailure(ctx, err)
+	}
+	return c.verify(ctx, true)
 }
 
 // askBeforeUnverifiedStore asks for the password's date and about a recent unlock, if needed. The next step stores the password without a login.
@@ -111,7 +133,11 @@ func (c *passwordChange) askAfterStoreFailure(ctx context.Context, failure error
 			c.passwordSetAt = time.Time{}
 		}
 	}
+	return c.askWhatToDoWithPassword, nil
+}
 
+// askWhatToDoWithPassword asks how to continue with an entered password that is not stored.
+func (c *passwordChange) askWhatToDoWithPassword(ctx context.Context) (step, error) {
 	return c.menu(ctx,
 		option{"retype", "enter the password again", c.beginPasswordEntry},
 		option{"retry", "send the same password again, which may cost a failed login", c.verifyAndStore},

@@ -66,15 +66,14 @@ func (c *passwordChange) askIfUnlockedThenTest(ctx context.Context) (step, error
 // testStored logs in once with the stored password.
 func (c *passwordChange) testStored(ctx context.Context) (step, error) { return c.verify(ctx, false) }
 
-// verify makes the engine log in once with the stored password. The argument unlocked says that the user is known to have been unlocked,
-// which resets Oracle's count of failed logins, so the person need not confirm such a reset.
-func (c *passwordChange) verify(ctx context.Context, unlocked bool) (step, error) {
+// verify makes the engine log in once with the stored password. The argument countReset says that Oracle's count of failed logins is known
+// to have been reset, as by an unlock, so the person need not confirm that.
+func (c *passwordChange) verify(ctx context.Context, countReset bool) (step, error) {
 	// Try a release without count_reset first. If the lockout guard denies the login, the engine's warning names the relevant field.
 	warnings, err := c.release(ctx, false)
 	if warningsMentionField(warnings, "count_reset") {
-		if !unlocked {
-			c.sayf("Four logins in a row have failed, and a fifth may lock the account.")
-			if yes, err := c.confirm(ctx, "Has somebody unlocked the user since, or signed in with the right password?"); !yes {
+		if !countReset {
+			if yes, err := c.confirmCountReset(ctx); !yes {
 				c.sayf("No login was sent. Sign in once, or lock and unlock the user, and then choose test. To set a password, choose change.")
 				return c.askHowToContinue, err
 			}
@@ -101,6 +100,12 @@ func (c *passwordChange) verify(ctx context.Context, unlocked bool) (step, error
 		c.sayf(stopBeforeUnlockAdvice)
 	}
 	return c.askHowToContinue, nil
+}
+
+// confirmCountReset asks whether Oracle counts the user's failed logins from 0 again.
+func (c *passwordChange) confirmCountReset(ctx context.Context) (bool, error) {
+	c.sayf("Four logins in a row have failed, and a fifth may lock the account.")
+	return c.confirm(ctx, "Has somebody unlocked the user since, or signed in with the right password?")
 }
 
 // warningsMentionField reports whether one of the warnings contains the name of field. Warnings have no codes, so the field's name is the

@@ -90,9 +90,8 @@ func refusalsNearDeadlineMessage(releases bool) string {
 // unansweredLoginAdvice returns the advice for a pod on which several users wait after logins that got no answer.
 func unansweredLoginAdvice(first Symptom) wording.Advice {
 	return wording.Advice{
-		Message: "Applications probably cannot reach Oracle. Logins of several users of this pod got no response, so the engine waits for " +
-			"a person. Change no password yet. When the pod accepts logins, test each user once. " +
-			"After a refresh, that can lock them, so follow the runbook instead.",
+		Message: "Applications probably cannot reach Oracle. Logins of several users of this pod got no response, so the engine has stopped " +
+			"logging in. Change no password yet. When the pod accepts logins, test each user once. After a refresh, follow the runbook instead.",
 		RepairCommand: podReleaseCommand(first),
 	}
 }

@@ -57,8 +57,7 @@ func newPasswordEventKinds(history []estate.Event, cutoff time.Time) []account.E
 }
 
 // rotationsSince counts the rotations after the cutoff. The count restarts whenever a person stores a password. A pair rotates its accounts
-// in turn, so a count of two means that both passwords are new. If events are missing from the history, the count may be too low, but never
-// too high.
+// in turn, so a count of two means that both passwords are new. A crash can lose a rotation's event, so the stored passwords count too.
 func rotationsSince(s estate.Status, history []estate.Event, cutoff time.Time) int {
 	if s.LastRotation == nil || !s.LastRotation.After(cutoff) || passwordRefused(s) || isRotatedPasswordUnverified(s) ||
 		passwordStoredByCutoff(s, s.Username, cutoff) {
@@ -73,13 +72,27 @@ func rotationsSince(s estate.Status, history []estate.Event, cutoff time.Time) i
 		}
 	}
 
+	side, standby := rotatingAccount(s)
+	if passwordRotatedAfter(s, s.Username, cutoff) {
+		count = max(count, 1)
+		if side == account.SideStandby && passwordRotatedAfter(s, standby.Username, cutoff) {
+			count = max(count, 2)
+		}
+	}
+
 	// The history does not show whether the standby still has the password from its rotation. If that password is refused or predates the
 	// cutoff, count only the current account's rotation.
-	if side, standby := rotatingAccount(s); side == account.SideStandby &&
-		(passwordRefused(standby) || passwordStoredByCutoff(s, standby.Username, cutoff)) {
+	if side == account.SideStandby && (passwordRefused(standby) || passwordStoredByCutoff(s, standby.Username, cutoff)) {
 		return min(count, 1)
 	}
 	return count
+}
+
+// passwordRotatedAfter reports whether the engine has set the stored password of a user, and Vault first held it after the cutoff.
+func passwordRotatedAfter(s estate.Status, username string, cutoff time.Time) bool {
+	return slices.ContainsFunc(s.Users, func(user account.UserAuditFacts) bool {
+		return user.Username == username && user.SetSource == account.DateFromEngine && user.FirstStoredAt.After(cutoff)
+	})
 }
 
 // passwordStoredByCutoff reports whether Vault first held the stored password of a user at or before the cutoff, even if it was stored again

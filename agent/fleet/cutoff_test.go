@@ -45,3 +45,28 @@ func TestOnlyNewEnginePasswordsCountAsRotations(t *testing.T) {
 		}
 	}
 }
+
+// A crash between the writes of the entry and of its record loses the event of a rotation.
+func TestStoredPasswordsCountWithoutTheirEvents(t *testing.T) {
+	t.Parallel()
+	cutoff := time.Unix(100, 0)
+	user := func(name, source string, second int64) account.UserAuditFacts {
+		return account.UserAuditFacts{Username: name, SetSource: source, FirstStoredAt: time.Unix(second, 0)}
+	}
+
+	for name, test := range map[string]struct {
+		current, standby account.UserAuditFacts
+		want             int
+	}{
+		"one was rotated":       {user("A", account.DateFromEngine, 101), user("B", account.DateFromEngine, 99), 1},
+		"both were rotated":     {user("A", account.DateFromEngine, 102), user("B", account.DateFromEngine, 101), 2},
+		"a person stored one":   {user("A", "", 101), user("B", account.DateFromEngine, 101), 0},
+		"rotated at the cutoff": {user("A", account.DateFromEngine, 100), user("B", account.DateFromEngine, 99), 0},
+	} {
+		status := estate.Status{Username: "A", Standby: &estate.Status{Username: "B"}, LastRotation: new(cutoff.Add(time.Minute))}
+		status.Users = []account.UserAuditFacts{test.current, test.standby}
+		if got := rotationsSince(status, nil, cutoff); got != test.want {
+			t.Errorf("%s: got %d rotations, want %d", name, got, test.want)
+		}
+	}
+}

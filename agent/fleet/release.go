@@ -8,12 +8,20 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
-	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
-// Release returns the action that tries to lift the hold on an account's logins by sending one test login. By setting countReset,
-// the operator states that Oracle's count of failed logins is zero again.
-func Release(e *engine.Client, countReset bool) Action {
+// ReleaseTasks returns the tasks that try to lift the holds on the selected integrations and on their directories, by one test login each.
+// By setting countReset, the operator states that Oracle's count of failed logins is zero again.
+//
+// If the selection has all held integrations of a pod, the engine releases that pod first. It knows each user's count, and so spares the last
+// attempts while the pod is still failing.
+func ReleaseTasks(e *engine.Client, all estate.Snapshot, selected []estate.Status, countReset bool) []Task {
+	pods := wholePodReleases(all, selected)
+	return append(releaseDirectories(e, all, selected, pods, countReset), Tasks(selected, release(e, pods, countReset))...)
+}
+
+// release returns the action that releases one integration, unless the release of its pod has done so.
+func release(e *engine.Client, pods podReleases, countReset bool) Action {
 	return func(ctx context.Context, selected estate.Status, dryRun bool) Result {
 		if len(sidesToRelease(selected)) == 0 {
 			return Resultf(Unchanged, "is not held")
@@ -22,6 +30,10 @@ func Release(e *engine.Client, countReset bool) Action {
 			return planRelease(ctx, e, selected, countReset)
 		}
 
+		pod, err := pods.run(ctx, e, selected.Mount, selected.ServerURL, countReset)
+		if err != nil {
+			return Failure(err)
+		}
 		s, err := e.Status(ctx, selected.Mount, selected.Name)
 		if err != nil {
 			return Failure(err)
@@ -29,10 +41,17 @@ func Release(e *engine.Client, countReset bool) Action {
 
 		var warnings []string
 		for _, side := range sidesToRelease(s) {
-			if accountOn(side, s).RefusedLogins > accountOn(side, selected).RefusedLogins {
-				// Do not risk a lockout: Oracle already refused a login to this account during this command, perhaps in ReleaseDirectories.
+			before, now := accountOn(side, selected), accountOn(side, s)
+			inPodRelease := slices.Contains(pod.Held, s.Name)
+			if now.RefusedLogins > before.RefusedLogins || (inPodRelease && isLater(now.LastCheck, before.LastCheck)) {
+				continue // a login has already failed during this command, and another would risk a lock
+			}
+			if inPodRelease && len(pod.Released) == 0 { // the pod may still be failing, so accept that the engine has sent no login
+				s.CheckInconclusive = true
+				warnings = pod.warnings
 				continue
 			}
+
 			var more []string
 			s, more, err = writeAndParseStatus(ctx, e, s, "reconcile", releaseFields(side, countReset))
 			if err != nil {
@@ -121,74 +140,4 @@ func accountOn(side account.Side, s estate.Status) estate.Status {
 		_, s = rotatingAccount(s)
 	}
 	return s
-}
-
-// ReleaseDirectories returns a task to release each held directory of the selected integrations. A task is skipped unless the directory has
-// type fusion and every integration on its pod is selected, because operators can release directories only pod by pod.
-func ReleaseDirectories(e *engine.Client, all estate.Snapshot, selected []estate.Status, countReset bool) []Task {
-	var tasks []Task
-	for _, d := range directoriesOf(all, selected) {
-		if d.State != account.DirectoryHeld {
-			continue
-		}
-
-		path := "directories/" + d.Name
-		wholePod := countOnPod(selected, d) == countOnPod(all.Statuses(), d)
-		release := func(ctx context.Context, dryRun bool) Result {
-			switch {
-			case d.Type != fusionDirectory:
-				return Resultf(Skipped, "is held, and only an administrator can release it").
-					WithDefaultRepairCommand(shell.Mount(d.Mount).Write(path+"/reconcile", "action=release"))
-			case !wholePod:
-				return Resultf(Skipped, "is held, and can be released only together with its whole pod").
-					WithDefaultRepairCommand(estate.AgentCommandLine("release", d.Mount, "--pod", d.URL))
-			case dryRun:
-				return Resultf(Planned, "would test its password with one login")
-			}
-			return releasePodOfDirectory(ctx, e, d, countReset)
-		}
-		tasks = append(tasks, Task{Mount: d.Mount, Name: path, Pod: d.URL, Run: release})
-	}
-	return tasks
-}
-
-// countOnPod returns how many of the integrations have the directory's mount and address.
-func countOnPod(statuses []estate.Status, d estate.Directory) (count int) {
-	for _, s := range statuses {
-		if s.Mount == d.Mount && s.ServerURL == d.URL {
-			count++
-		}
-	}
-	return count
-}
-
-// releasePodOfDirectory releases the directory's pod, and reads the directory again to see whether its hold has ended.
-func releasePodOfDirectory(ctx context.Context, e *engine.Client, d estate.Directory, countReset bool) Result {
-	warnings, err := e.Write(ctx, d.Mount, "release", engine.Fields{"server_url": d.URL, "count_reset": countReset}, nil)
-	if err != nil {
-		return Failure(err)
-	}
-	if err := e.Read(ctx, d.Mount, "directories/"+d.Name, nil, &d); err != nil {
-		return Failure(err)
-	}
-
-	if d.State == account.DirectoryHeld {
-		return Resultf(Failed, "still held: %s", d.Message).WithDefaultRepairCommand(d.RepairCommand).withWarnings(warnings...)
-	}
-	return Resultf(Done, "released; the state is %s", d.State)
-}
-
-// fusionDirectory is the type of a directory that logs in to the pod as a user.
-const fusionDirectory = "fusion"
-
-func directoriesOf(all estate.Snapshot, selected []estate.Status) []estate.Directory {
-	var used []estate.Directory
-	for _, mount := range all.Mounts {
-		for _, d := range mount.Directories {
-			if slices.ContainsFunc(selected, func(s estate.Status) bool { return s.Mount == d.Mount && s.Directory == d.Name }) {
-				used = append(used, d)
-			}
-		}
-	}
-	return used
 }

@@ -43,9 +43,16 @@ func (p *planner) closeReasonFor(subject string, e SentIncident) receiver.CloseR
 // warningMayBeMasked reports whether e is a warning that may still apply, although the subject's status does not show it. A status has only
 // one reason, so a current incident with the state "ok" can hide the warning.
 func (p *planner) warningMayBeMasked(subject string, e SentIncident) bool {
-	at, found := slices.BinarySearchFunc(p.findings.Incidents, Incident{Key: subject}, byKey)
 	isWarning := e.Severity == account.SeverityWarning && e.State != string(account.StateUnreachable) && !e.isExpiryReminder()
-	return isWarning && found && p.findings.Incidents[at].State == string(account.StateOK)
+	return isWarning && p.findings.incidentOf(subject).State == string(account.StateOK)
+}
+
+// incidentOf returns the subject's incident of any severity, or the zero value.
+func (f Findings) incidentOf(subject string) Incident {
+	if at, found := slices.BinarySearchFunc(f.Incidents, Incident{Key: subject}, byKey); found {
+		return f.Incidents[at]
+	}
+	return Incident{}
 }
 
 // onlyExpiryRemains reports whether the subject's status warns of an expiry, and thereby proves that the problem of e is over. That holds
@@ -184,11 +191,15 @@ func expirySentence(first PasswordDates, subjects int, e SentIncident) string {
 	return "The password expires on " + date + "."
 }
 
-// applicationsLogIn reports whether there are integrations among the subjects, and Oracle has accepted the last login of each.
+// applicationsLogIn reports whether there are integrations among the subjects, and Oracle has accepted the last login of each. That login
+// may be old if the account is so close to a lock that the guard has stopped its checks.
 func (p *planner) applicationsLogIn(subjects []string) bool {
 	integrations := slices.DeleteFunc(slices.Clone(subjects), func(key string) bool { return !isIntegration(key) })
-	fails := func(key string) bool { return !account.State(p.findings.StatesByKey[key]).LoginWorks() }
-	return len(integrations) > 0 && !slices.ContainsFunc(integrations, fails)
+	mayFail := func(key string) bool {
+		reason := account.Reason(p.findings.incidentOf(key).Reason)
+		return !account.State(p.findings.StatesByKey[key]).LoginWorks() || reason == account.ReasonForeignFailedLogins || reason == account.ReasonLoginsHeld
+	}
+	return len(integrations) > 0 && !slices.ContainsFunc(integrations, mayFail)
 }
 
 // firstToExpire returns the password of the subjects that expires first, or zero if none expires. Its date counts as assumed if

@@ -131,3 +131,19 @@ func TestUnreadableMountDoesNotResolveLateChecks(t *testing.T) {
 		t.Errorf("got %v, and then %v", first, then)
 	}
 }
+
+func TestEndOfALockClaimsNoLoginThatTheGuardHasStopped(t *testing.T) {
+	t.Parallel()
+	for _, reason := range []account.Reason{account.ReasonForeignFailedLogins, account.ReasonLoginsHeld} {
+		onCall := defaultReceiver()
+		onCall.MinSeverity = account.SeverityCritical
+		stopped := func(s *estate.Status) { s.Severity, s.Reason = account.SeverityWarning, reason }
+
+		expect := newRestartingPlanner(t, onCall)
+		expect(1, 0, many(1, locked, 1)...)
+		end := expect(1, time.Hour, many(1, ok, 2, stopped)...)[0]
+		if end.Kind != receiver.Resolved || strings.Contains(end.Text, "can log in") {
+			t.Errorf("%s: got %s: %s", reason, end.Kind, end.Text)
+		}
+	}
+}

@@ -79,7 +79,7 @@ func reasonSpecificText(reason account.Reason) string {
 	case account.ReasonForeignFailedLogins:
 		return "Another client fails to log in as this user."
 	case account.ReasonLoginsHeld:
-		return "The engine has stopped checking and rotating this password."
+		return "The engine has stopped checking this user."
 	case account.ReasonRotationStopped:
 		return "The login works, but the scheduled rotation of the password has failed."
 	case account.ReasonStandbyTrouble:

@@ -155,7 +155,7 @@ func TestLostRequestsAreFollowedByOneTest(t *testing.T) {
 	})
 }
 
-// Without a report, the engine's next check would be the fifth failed login.
+// Without a report, the engine's next check would take the attempt that belongs to the repair.
 func TestFailedTestReachesVaultWithoutAnotherRequest(t *testing.T) {
 	t.Parallel()
 	run(t, config.Proxy{}, func(t *testing.T, f *fixture) {
@@ -168,7 +168,7 @@ func TestFailedTestReachesVaultWithoutAnotherRequest(t *testing.T) {
 		time.Sleep(time.Minute)
 
 		f.set(func() {
-			if f.most != 4 || len(f.reports) == 0 || f.reports[0].Get("test_result") != "refused" {
+			if f.most != 3 || len(f.reports) == 0 || f.reports[0].Get("test_result") != "refused" {
 				t.Errorf("%d failed logins; Vault got %v", f.most, f.reports)
 			}
 		})

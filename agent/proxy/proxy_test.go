@@ -134,7 +134,7 @@ func TestRefusalDuringAPastOutageHoldsNoPath(t *testing.T) {
 		f.set(func() { f.live = 2 })
 		f.want(502, get(rest))
 		time.Sleep(8 * time.Hour)
-		f.set(func() { f.live, f.checks = 1, true })
+		f.set(func() { f.live, f.checks, f.state = 1, true, "" }) // the engine's hold has ended
 		f.want(200, get(rest))
 	})
 }

@@ -32,7 +32,7 @@ func TestQueueIsBoundedInLengthAndTime(t *testing.T) {
 		f.handle = slowReports
 		f.want(200, get(rest))
 
-		reports := parallel(3, func(int) { f.want(200, get("/report")) })
+		reports := parallel(2, func(int) { f.want(200, get("/report")) })
 		synctest.Wait()
 		upload := post(rest, noise(30_000))
 		waiting := parallel(512, func(int) { f.within(time.Minute, 503, upload) })
@@ -46,7 +46,7 @@ func TestQueueIsBoundedInLengthAndTime(t *testing.T) {
 		waiting()
 		reports()
 		f.want(200, upload)
-		if len(f.take()) != 5 {
+		if len(f.take()) != 4 {
 			t.Error("a request was sent after its 503")
 		}
 	})
@@ -74,7 +74,7 @@ func TestStalledUploadTimesOut(t *testing.T) {
 	for sent, delay := range map[int]time.Duration{1000: 0, 100_000: 0, 500_000: 30 * time.Second} {
 		run(t, config.Proxy{}, func(t *testing.T, f *fixture) {
 			f.want(200, get(rest))
-			stalled := parallel(3, func(int) { f.within(30*time.Second, 408, post(rest, noise(600_000))[:sent]) })
+			stalled := parallel(2, func(int) { f.within(30*time.Second, 408, post(rest, noise(600_000))[:sent]) })
 			synctest.Wait()
 			f.within(delay, 200, post(rest, "{}"))
 			stalled()

@@ -6,7 +6,7 @@ import (
 )
 
 // CompareRefusal returns an error unless a status and a read of creds/ with watch agree on whether the password is refused. creds/ also
-// says refused for a problem that a directory shows.
+// says refused for a problem that a directory shows, and for an unverified password that could lock the account.
 func CompareRefusal(status, creds map[string]any) error {
 	reason, _ := status["reason"].(string)
 	refused, _ := status["password_refused"].(bool)
@@ -18,7 +18,8 @@ func CompareRefusal(status, creds map[string]any) error {
 	case "usable", "verified":
 		agree = !refused
 	case "refused":
-		explained := refused || slices.Contains(shownByDirectory, reason) || hidesDirectory
+		untested := status["held"] == true && status["last_success_time"] == nil
+		explained := refused || slices.Contains(shownByDirectory, reason) || hidesDirectory || untested
 		agree = explained && (status["severity"] == "critical" || status["token"] != nil)
 	}
 

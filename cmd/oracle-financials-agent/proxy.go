@@ -59,7 +59,7 @@ settings. Flags override them.`,
 	flags.StringVar(&p.ServerCACert, "server-ca-cert", "", "`FILE` with additional CA certificates for the Oracle server, as PEM")
 	flags.StringVar(&p.WebConfigFile, "web-config-file", "", "`FILE` with the TLS settings and users of the proxy, in the format of Prometheus exporters")
 	flags.StringVar(&p.PublicURL, "public-url", "", "`URL` of the proxy in links, if a load balancer is in front of it")
-	flags.IntVar(&p.MaxInFlight, "max-in-flight", 0, "`NUMBER` of requests that may wait for Oracle at a time (default 3 with a password, 32 with a token)")
+	flags.IntVar(&p.MaxInFlight, "max-in-flight", 0, "`NUMBER` of requests that may wait for Oracle at a time (default 2 with a password, 32 with a token)")
 
 	// The command run has flags of these names, which override keys of the configuration. Here they apply to the proxy alone.
 	for _, flag := range []string{"listen", "web-config-file"} {

@@ -19,14 +19,14 @@ held account with one login, and lifts the hold if Oracle accepts it. Use it whe
 passwords are right, for example after an outage. After an environment refresh, use recover instead.
 
 Each rejected login brings the account closer to a lock, and counts against the policy's
-operator_login_budget. If you select all integrations of a pod, the command also releases the pod's
-directories of type fusion.` + operatorHelp,
+operator_login_budget. If you select all integrations of a pod, the command tests one user at a time
+until Oracle accepts one. After a failure, it skips users with only one attempt left. It then also
+releases the pod's directories of type fusion.` + operatorHelp,
 		Example: `  oracle-financials-agent release gl-prod
   oracle-financials-agent release --pod abcd.fa.us2.oraclecloud.com`,
 		Args: selectionArgs(&selection),
 		RunE: s.onSelection(&selection, func(ctx context.Context, c *connection, t targets) ([]fleet.Result, error) {
-			directories := c.runTasks(ctx, fleet.ReleaseDirectories(c.engine, t.all, t.selected, countReset))
-			return append(directories, c.runTasks(ctx, fleet.Tasks(t.selected, fleet.Release(c.engine, countReset)))...), nil
+			return c.runTasks(ctx, fleet.ReleaseTasks(c.engine, t.all, t.selected, countReset)), nil
 		}),
 	}
 

@@ -188,6 +188,6 @@ proxies:
     server_ca_cert: /etc/oracle-financials-agent/server-ca.pem
     # The URL that the proxy writes into links. Set it if a load balancer is in front of the proxy. Default: the address in the request.
     public_url: https://fusion.example.com
-    # The maximum number of concurrent requests that wait for Oracle's response. Default: 3 with a password, 32 with a token.
-    # A value above 3 can lock any account that has a password.
-    max_in_flight: 3
+    # The maximum number of concurrent requests that wait for Oracle's response. Default: 2 with a password, 32 with a token.
+    # With a password, 3 leaves no attempt for a repair, and more can lock the account.
+    max_in_flight: 2

@@ -112,7 +112,8 @@ groups:
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-must-be-changed
 
-      # The excluded reasons do not mean that the password is wrong, and other alerts cover them.
+      # The excluded reasons do not mean that the password is wrong, and other alerts cover them. The alert also fires for a password that
+      # was stored unverified after so many rejections that nobody may test it.
       - alert: OracleFinancialsLoginRejected
         expr: |-
           max without (state, instance, pod) (oracle_financials_credential_state{state="rejected"}) == 1
@@ -120,6 +121,12 @@ groups:
           max without (reason, instance, pod) (oracle_financials_credential_reason{reason=~"password_logins_ended|token_refused|token_denied|not_signed|signer_disabled"}) == 1
           unless ignoring (alertname, alertstate, severity)
           ALERTS{alertname=~"OracleFinancialsAccount(Locked|Disabled)"}
+          or
+          max without (reason, instance, pod) (oracle_financials_credential_reason{reason="never_checked"}) == 1
+          and
+          max without (severity, instance, pod) (oracle_financials_credential_severity{severity="critical"}) == 1
+          and
+          max without (instance, pod) (oracle_financials_credential_held) == 1
           or
           max without (instance, pod) (oracle_financials_credential_planned_change_since_timestamp_seconds)
           and ignoring (alertname, alertstate, severity)
@@ -407,7 +414,7 @@ groups:
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/logins.md#a-finance-module-cannot-be-used
 
-      # An unchecked password is critical only if it has expired, which has its own alert.
+      # An unchecked password is critical only if it has expired or follows rejected logins, which have their own alerts.
       - alert: OracleFinancialsPasswordUnchecked
         expr: |-
           max without (instance, pod) (
@@ -434,7 +441,9 @@ groups:
       - alert: OracleFinancialsLoginsHeld
         expr: |-
           max without (instance, pod) (
-            oracle_financials_credential_held == 1
+            (oracle_financials_credential_held == 1 or max without (reason) (oracle_financials_credential_reason{reason="logins_held"}) == 1)
+            unless
+            max without (severity) (oracle_financials_credential_severity{severity="critical"}) == 1
             unless
             max without (reason) (oracle_financials_credential_reason{reason=~"foreign_failed_logins|password_trouble"}) == 1
             unless
@@ -447,7 +456,7 @@ groups:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: the lockout guard holds its logins"
           description: >-
             The lockout guard does not let the engine log in as {{ $labels.name }}, because one more failed login could lock the
-            account. The engine cannot verify the password until a login succeeds.
+            account. The engine cannot verify its access until a login succeeds.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-lockout-guard-holds-the-engines-logins
 

@@ -1027,7 +1027,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials/gl-prod: the lockout guard holds its logins"
-              description: "The lockout guard does not let the engine log in as gl-prod, because one more failed login could lock the account. The engine cannot verify the password until a login succeeds. Start with: vault read oracle-financials/status/gl-prod"
+              description: "The lockout guard does not let the engine log in as gl-prod, because one more failed login could lock the account. The engine cannot verify its access until a login succeeds. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-lockout-guard-holds-the-engines-logins
       - eval_time: 40m
         alertname: OracleFinancialsLoginsHeld
@@ -1039,11 +1039,33 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials/gl-prod: the lockout guard holds its logins"
-              description: "The lockout guard does not let the engine log in as gl-prod, because one more failed login could lock the account. The engine cannot verify the password until a login succeeds. Start with: vault read oracle-financials/status/gl-prod"
+              description: "The lockout guard does not let the engine log in as gl-prod, because one more failed login could lock the account. The engine cannot verify its access until a login succeeds. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-lockout-guard-holds-the-engines-logins
       - eval_time: 41m
         alertname: OracleFinancialsLoginsHeld
         exp_alerts: []
+
+  - name: "a guard that stops every check raises one alert"
+    interval: 1m
+    input_series:
+      - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'
+        values: '1x60'
+      - series: 'oracle_financials_credential_reason{mount="oracle-financials",name="tokens",reason="logins_held",job="agent",instance="agent:9720"}'
+        values: '1x60'
+      - series: 'oracle_financials_credential_held{mount="oracle-financials",name="tokens",job="agent",instance="agent:9720"}'
+        values: '0x60'
+      - series: 'oracle_financials_credential_reason{mount="oracle-financials",name="untested",reason="never_checked",job="agent",instance="agent:9720"}'
+        values: '1x60'
+      - series: 'oracle_financials_credential_severity{mount="oracle-financials",name="untested",severity="critical",job="agent",instance="agent:9720"}'
+        values: '1x60'
+      - series: 'oracle_financials_credential_held{mount="oracle-financials",name="untested",job="agent",instance="agent:9720"}'
+        values: '1x60'
+    promql_expr_test:
+      - expr: 'count by (name, alertname) (ALERTS{alertstate="firing",name!=""})'
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{name="tokens",alertname="OracleFinancialsLoginsHeld"}', value: 1}
+          - {labels: '{name="untested",alertname="OracleFinancialsLoginRejected"}', value: 1}
 
   - name: "a check is overdue by the time that the engine announced"
     interval: 1m

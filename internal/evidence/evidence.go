@@ -1,7 +1,7 @@
 // Package evidence decides what an exchange with a pod shows about the login that was sent with it.
 //
 // It reads status codes, SOAP fault codes and the structure of a body. It never reads the text of a fault, which quotes business data.
-// The engine, package client and the proxy share its rule for a 403.
+// The engine, package client and the proxy share its rules for a 403, a 502 and a 504.
 package evidence
 
 import (
@@ -83,6 +83,12 @@ func Judge(x Exchange) Verdict {
 	}
 
 	return Nothing
+}
+
+// GatewayLostResponse reports whether the status is 502 or 504. A gateway sends these in place of the pod's response, which may have been
+// a 401, so they count as no response.
+func GatewayLostResponse(status int) bool {
+	return status == http.StatusBadGateway || status == http.StatusGatewayTimeout
 }
 
 // publicPath matches the REST catalog and the descriptions of resources, which some pods serve without looking at the login.

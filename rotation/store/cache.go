@@ -125,22 +125,6 @@ func (c *Cache) Snapshot(name string) (account.Snapshot, bool) {
 	return c.snapshotOf(name, k), true
 }
 
-// SnapshotOfAccount returns the snapshot of user, which is the current or standby account of an integration. It reports false if no
-// integration has that account.
-func (c *Cache) SnapshotOfAccount(user account.ID) (account.Snapshot, bool) {
-	c.mu.RLock()
-	defer c.mu.RUnlock()
-	name := c.integrationNameByAccount[user]
-	if k, found := c.integrations[name]; found {
-		for _, s := range c.snapshotWithoutStatusInputs(name, &k).Accounts() {
-			if s.Integration.Account() == user {
-				return s, true
-			}
-		}
-	}
-	return account.Snapshot{}, false
-}
-
 // Integration returns an integration with its check results, and reports whether the integration exists.
 func (c *Cache) Integration(name string) (CachedIntegration, bool) {
 	c.mu.RLock()

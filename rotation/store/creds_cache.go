@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
@@ -132,6 +133,11 @@ func (e IntegrationEntry) WithConfirmedNewPassword() IntegrationEntry {
 		e.CredentialStoredAt = progress.NewPasswordServedSince(clock.Now())
 	}
 	return e
+}
+
+// PasswordUnknown reports whether Oracle may have replaced the password that applications read, by a request whose outcome is not known.
+func (e IntegrationEntry) PasswordUnknown() bool {
+	return e.Standby == nil && e.Rotation.Phase() == account.PhaseSent
 }
 
 // bypassDuringWrite runs the storage operation do. If the key is an integration's, that integration is not cached while the operation runs.

@@ -14,7 +14,7 @@ import (
 
 func TestReportedFailuresCountTowardsTheLock(t *testing.T) {
 	t.Parallel()
-	for reported, want := range map[int]int{2: 2, 3: 1} {
+	for reported, want := range map[int]int{1: 2, 2: 1, 3: 1} {
 		mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 			m.Advance(time.Minute)
 			mounttest.Must(m.T, m.Sim.Pod().SetPassword(mounttest.User, "Other-67890"))

@@ -3,8 +3,8 @@
 #
 #     -var hand_over=true -var username=API_GL -var password="$(cat password.txt)"
 #
-# An ephemeral vault_generic_endpoint writes at every run, even at terraform plan. Writing the same password again costs no
-# login. After a rotation the engine refuses the old password. So hand over once, then leave the variables out.
+# An ephemeral vault_generic_endpoint writes at every run, even at terraform plan. Writing the same password again runs a
+# check. After a rotation the engine refuses the old password. So hand over once, then leave the variables out.
 
 variable "hand_over" {
   type    = bool

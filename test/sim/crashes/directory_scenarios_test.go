@@ -44,7 +44,7 @@ func leaveDirectoryUnresolved(tr *trial) {
 	tr.sent = nil
 	mounttest.Must(tr.T, tr.pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultLostReply, User: mounttest.AdminUser, Path: "/hcmRestApi/scim", Skip: 1}))
 	tr.Put("directories/idm/rotate", nil)
-	tr.advance(time.Hour)
+	tr.advance(lastRetryOver)
 	tr.pod().ClearFaults()
 	if phase := tr.Read("directories/idm")["rotation_phase"]; phase != string(account.PhaseUnresolved) {
 		tr.T.Fatalf("the directory's rotation is %v", phase)

@@ -54,6 +54,9 @@ func (s *snapshot) reconcile(action string, live func(k storedUser, pending stri
 	return scenario{name: "reconcile " + action, start: s, run: run, again: (*trial).followIfUnsettled}
 }
 
+// lastRetryOver is how long logins must go unanswered until the engine has given up. It tries once more after four hours.
+const lastRetryOver = 7 * time.Hour
+
 // leaveUnresolved starts a rotation whose answers are lost, and uses up the engine's budget. It loses the answers to the logins
 // too. With an identity domain, whose count would give that budget back, it has the logins refused instead.
 func leaveUnresolved(tr *trial) {
@@ -69,7 +72,7 @@ func leaveUnresolved(tr *trial) {
 
 	mounttest.Must(tr.T, tr.pod().Inject(fault))
 	if tr.way != mounttest.ThroughDomain {
-		tr.rotateLosingLogins()
+		tr.rotateLosingLogins(lastRetryOver)
 	} else {
 		tr.Put("rotate/gl", nil)
 		tr.setByHand(mounttest.User, "Other-Horse-4")
@@ -81,17 +84,17 @@ func leaveUnresolved(tr *trial) {
 
 // leaveUnverified starts a rotation that Oracle confirms, but whose logins get no answer.
 func leaveUnverified(tr *trial) {
-	tr.rotateLosingLogins()
+	tr.rotateLosingLogins(time.Hour)
 	tr.wantPhase(account.PhaseUnverified)
 }
 
 // rotateLosingLogins rotates while the answers to all logins are lost.
-func (tr *trial) rotateLosingLogins() {
+func (tr *trial) rotateLosingLogins(outage time.Duration) {
 	tr.T.Helper()
 	h, _, _ := tr.readEntry("integration/gl")
 	mounttest.Must(tr.T, tr.pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultLostReply, User: h.target().Username, Path: "/fscmRestApi"}))
 	tr.Put("rotate/gl", nil)
-	tr.advance(time.Hour)
+	tr.advance(outage)
 	tr.pod().ClearFaults()
 }
 

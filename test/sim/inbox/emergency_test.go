@@ -278,8 +278,6 @@ func (f *firm) playEarlierFault(fault string) {
 func (e *emergency) strike(fault string) {
 	f := e.firm
 	f.say("FAULT: %s", fault)
-	f.lastFault = time.Now()
-	f.recovered = false
 	clear(f.advised) // no advice has stopped the applications for this fault
 
 	switch {

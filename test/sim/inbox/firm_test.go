@@ -47,9 +47,6 @@ type firm struct {
 	counted  map[string]int      // how many locks of each user have been noticed
 	locks    []lock
 
-	lastFault time.Time
-	recovered bool // since the last fault or lock, Vault has logged in with a password that is older than the fault
-
 	endedPasswords int // how often a person has replaced a valid password that Vault had
 }
 
@@ -88,17 +85,15 @@ const senderPrefix = "sent by "
 type lock struct {
 	user     string
 	failures []sender
-	gambled  bool // a release has taken another user's recovery for the end of an outage, which may lock one user
 }
 
-// avoidable reports whether the engine or its advice has caused the lock. The manual excepts a person's wrong password, and programs that
-// are outside the budget of failed logins until the advice has stopped them.
+// avoidable reports whether the engine or its advice has caused the lock. That includes a mistyped or outdated password. The manual excepts
+// only programs that are outside the guard, until the advice has stopped them.
 func (l lock) avoidable() bool {
 	if slices.Contains(l.failures, byRestarted) {
 		return true
 	}
-	unguarded := slices.Contains(l.failures, byApp) || slices.Contains(l.failures, byStranger)
-	return !unguarded && !l.gambled && l.failures[len(l.failures)-1] != byTypo
+	return !slices.Contains(l.failures, byApp) && !slices.Contains(l.failures, byStranger)
 }
 
 func newFirm(s *site, random *rand.Rand) *firm {
@@ -322,10 +317,6 @@ func (f *firm) countLogin(user string, login oraclesim.Login) {
 		by = byRestarted
 	}
 
-	if state, err := f.pod.State(user); err == nil && login.Accepted && (by == byEngine || by == byCommand) {
-		f.recovered = f.recovered || state.PasswordSet.Before(f.lastFault)
-	}
-
 	switch {
 	case login.Accepted && len(f.failures[user]) > 0:
 		f.say("    %s logs in as %s", by, user)
@@ -345,8 +336,6 @@ func (f *firm) noteLock(user string) {
 
 	if failures := f.failures[user]; state.Locked && len(failures) >= oraclesim.DefaultLockThreshold {
 		l := lock{user: user, failures: failures[len(failures)-oraclesim.DefaultLockThreshold:]}
-		l.gambled = f.recovered && len(f.apps) > 1 && failures[len(failures)-1] == byCommand
-		f.recovered = false
 		f.say("    %s is LOCKED by %q", user, l.failures)
 		f.locks = append(f.locks, l)
 	}

@@ -82,7 +82,7 @@ func (s *shift) follow(t task) {
 		got = s.paste(t, command)
 	}
 
-	readsOn := t.says("shows the next step") || command.Operation == logical.ReadOperation
+	readsOn := t.says("shows the next step") || (command.Operation == logical.ReadOperation && got.data["message"] != t.text)
 	switch {
 	case got.data["severity"] == "ok":
 		s.start(t.app)

@@ -4,7 +4,6 @@ package inbox_test
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -154,9 +153,6 @@ func (s *shift) lastPodRelease() (last mounttest.Command) {
 	return last
 }
 
-// resetsOne matches the warning of a pod's release that asks for the reset of one user's count.
-var resetsOne = regexp.MustCompile(`only for (app-\d+) \(user (\w+)\)`)
-
 // releasePod runs the command of a group's mail, and follows its warnings.
 func (s *shift) releasePod(m receiver.Message, release mounttest.Command, hadOutage bool) {
 	if release.Path == "" {
@@ -173,41 +169,22 @@ func (s *shift) releasePod(m receiver.Message, release mounttest.Command, hadOut
 		}
 	}
 
-	// Each round resets one user, and a warning may name another afterwards.
-	for range maxFollowUps {
-		s.pass(s.step)
-		warnings := s.request(byCommand, release).warnings
-		one := resetsOne.FindStringSubmatch(warnings)
-		switch {
-		case !strings.Contains(warnings, "count_reset=true"):
-		case !hadOutage:
-			s.followStatuses(m.GroupMembers)
-		case one != nil:
-			_, advice, _ := strings.Cut(warnings, one[0])
-			if s.releaseAfterReset(one[2], mounttest.CommandsIn(advice)[0]) {
-				continue
-			}
-		case strings.Contains(warnings, "repeat this command with count_reset=true"):
-			for _, member := range m.GroupMembers {
+	s.pass(s.step)
+	switch warnings := s.request(byCommand, release).warnings; {
+	case !hadOutage && strings.Contains(warnings, "if it had no outage"):
+		s.followStatuses(m.GroupMembers)
+	case !strings.Contains(warnings, "count_reset=true"):
+	case hadOutage && strings.Contains(warnings, "repeat this command with count_reset=true"):
+		for _, member := range m.GroupMembers {
+			if strings.Contains(warnings, member.Name) || strings.Contains(warnings, " more: ") {
 				s.resetCount(member.Username)
 			}
-			release.Fields["count_reset"] = true
-			s.request(byCommand, release)
-		default:
-			s.followStatuses(m.GroupMembers)
 		}
-		return
+		release.Fields["count_reset"] = true
+		s.request(byCommand, release)
+	default:
+		s.followStatuses(m.GroupMembers)
 	}
-}
-
-// releaseAfterReset resets a user's count and runs its release. It waits for a retry, and reports whether the user has logged in.
-func (s *shift) releaseAfterReset(user string, release mounttest.Command) bool {
-	s.resetCount(user)
-	s.pass(s.step)
-	if answer := s.request(byCommand, release); answer.data["severity"] != "ok" {
-		s.waitAsTold(fmt.Sprint(answer.data["message"]))
-	}
-	return s.firm.Read(strings.Replace(release.Path, "reconcile/", "status/", 1))["severity"] != "critical"
 }
 
 // stopFailing stops those of the members' applications that fail, until a mail has good news.

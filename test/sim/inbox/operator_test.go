@@ -250,7 +250,7 @@ func (d *dialogue) workInFusion() (string, error) {
 // chooseNext answers a menu. The operator gives up at the fourth.
 func (d *dialogue) chooseNext(question string) (string, error) {
 	d.enter("")
-	untested := strings.Contains(d.sinceAnswer, "lock and unlock the user, and then choose test")
+	untested := strings.Contains(d.sinceAnswer, "lock and unlock the user, and then choose ")
 	if !d.unverified && !untested {
 		d.doubt(d.user)
 	}
@@ -263,6 +263,9 @@ func (d *dialogue) chooseNext(question string) (string, error) {
 	switch {
 	case strings.Contains(question, "(wait/"):
 		return "wait", nil
+	case strings.Contains(question, "/retry/") && untested:
+		d.resetCount(d.user)
+		return "retry", nil
 	case strings.Contains(question, "/store/") && !d.knowsPassword(d.user):
 		return "quit", nil
 	case strings.Contains(question, "/store/"):

@@ -5,6 +5,7 @@ package inbox_test
 import (
 	"math"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -17,7 +18,7 @@ import (
 // quietUser is the integration whose application can do without a proxy.
 const quietUser = 11
 
-// A busyPod is a firm whose 20 applications call through proxies, which leave each user one attempt when the pod rejects it.
+// A busyPod is a firm whose 20 applications call through proxies, which leave each user its spare attempt when the pod rejects it.
 type busyPod struct{ *shift }
 
 // TestPodWithBusyProxies releases such a pod after outages, and after faults that only look like one.
@@ -28,22 +29,22 @@ func TestPodWithBusyProxies(t *testing.T) {
 		domain, oneQuiet bool
 		play             func(busyPod)
 
-		resets, locks, down int // at most, at most, and exactly
+		resets, down int // at most, and exactly
 	}{
-		"outage":                     {workers: 3, play: outageAndMail, resets: 1},
-		"outage with a domain":       {workers: 3, domain: true, play: outageAndMail, resets: 1},
+		"outage":                     {workers: 3, play: outageAndMail},
+		"outage with a domain":       {workers: 3, domain: true, play: outageAndMail},
 		"outage with a quiet user":   {workers: 3, oneQuiet: true, play: outageAndMail},
 		"release during the outage":  {workers: 2, play: releaseTooEarly, resets: 1},
 		"release by the agent":       {workers: 3, play: releaseByAgent, resets: 1},
-		"five were wrong before":     {workers: 3, oneQuiet: true, play: fiveWrongBefore, down: 5},
+		"five were wrong before":     {workers: 3, play: fiveWrongBefore, down: 5},
 		"an unrelated user recovers": {workers: 3, oneQuiet: true, play: unrelatedRecovery, down: 5},
 		"a reset during the outage":  {workers: 3, play: resetTooEarly, resets: 1, down: integrations},
 		"refresh":                    {workers: 3, play: refresh, down: integrations},
 		"dropped, then a refresh":    {workers: 3, play: following("dropped connections", refresh), down: integrations},
-		"dropped, then an outage":    {workers: 3, play: following("dropped connections", outageAndMails), resets: 1},
+		"dropped, then an outage":    {workers: 3, play: following("dropped connections", outageAndMails)},
 		"a write, then a refresh":    {workers: 3, play: following("refused write", refresh), down: integrations},
-		"a write, then an outage":    {workers: 3, play: following("refused write", outageAndMails), resets: 1},
-		"refresh, and one set back":  {workers: 3, play: refreshWithOneSetBack, locks: 1, down: integrations - 1},
+		"a write, then an outage":    {workers: 3, play: following("refused write", outageAndMails)},
+		"refresh, and one set back":  {workers: 3, play: refreshWithOneSetBack, down: integrations - 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -55,9 +56,9 @@ func TestPodWithBusyProxies(t *testing.T) {
 				p.pass(70 * time.Minute) // for the engine's retries
 
 				resets, down := p.tally()
-				if locks := len(p.firm.locks); resets > story.resets || locks > story.locks || down != story.down {
-					s.T.Errorf("got %d resets, %d locks and %d applications down, want at most %d, at most %d and %d",
-						resets, locks, down, story.resets, story.locks, story.down)
+				if locks := len(p.firm.locks); resets > story.resets || locks > 0 || down != story.down {
+					s.T.Errorf("got %d resets, %d locks and %d applications down, want at most %d, none and %d",
+						resets, locks, down, story.resets, story.down)
 				}
 				if p.firm.endedPasswords > 0 {
 					s.T.Errorf("the advice has ended %d valid passwords, want none", p.firm.endedPasswords)
@@ -138,7 +139,7 @@ func outageAndMails(p busyPod) {
 	p.attendAll()
 }
 
-// following returns a story that begins 20 minutes after another fault. By then, the proxies have reset Oracle's counts unseen.
+// following returns a story that begins 20 minutes after another fault. By then, the proxies have reset Oracle's counts.
 func following(earlierFault string, story func(busyPod)) func(busyPod) {
 	return func(p busyPod) {
 		p.firm.playEarlierFault(earlierFault)
@@ -170,34 +171,39 @@ func resetTooEarly(p busyPod) {
 	}
 }
 
-// releaseByAgent runs the agent's command, which sends one request for each integration, before and after one reset.
+// runRelease runs the agent's release for the whole pod.
+func (s *site) runRelease(dryRun bool) fleet.Report {
+	s.readReport()
+	all := s.snapshot()
+	runner := fleet.Runner{Limits: fleet.ConcurrencyLimits{MaxConcurrentTasks: 4, MaxConcurrentTasksPerPod: 4}, DryRun: dryRun}
+	return fleet.Report{Results: runner.Run(s.T.Context(), fleet.ReleaseTasks(s.engine, all, all.Statuses(), false))}
+}
+
+// releaseByAgent runs the agent's command during the outage, which costs one user its spare attempt, and again after it.
 func releaseByAgent(p busyPod) {
 	f := p.firm
-	run := func(dryRun bool) (exitCode int) {
-		var report fleet.Report
-		f.readReport()
-		for _, status := range f.snapshot().Statuses() {
-			result := fleet.Release(f.engine, false)(f.T.Context(), status, dryRun)
-			if strings.Contains(result.Message+result.RepairCommand, "change-password") {
-				f.T.Errorf("got %q with the action %q, want no change of a valid password", result.Message, result.RepairCommand)
-			}
-			report.Results = append(report.Results, result)
-		}
-		return report.ExitCode()
+	failures := func(dryRun bool) []fleet.Result {
+		return slices.DeleteFunc(f.runRelease(dryRun).Results, func(r fleet.Result) bool { return r.Outcome.Succeeded() })
 	}
 	p.outage()
-	p.pass(80 * time.Minute)
+	p.pass(40 * time.Minute)
 
-	if dry, whole := run(true), run(false); dry == 0 || whole == 0 {
-		f.T.Errorf("before a reset, got the exit codes %d and %d, want a failure of the dry run and of the release", dry, whole)
+	failed := failures(false)
+	untested := slices.DeleteFunc(slices.Clone(failed), func(r fleet.Result) bool { return r.RepairCommand != "" || len(r.Warnings) == 0 })
+	if len(failed) != integrations || len(untested) != integrations-1 {
+		f.T.Errorf("during the outage, got %d failures, %d of them with only a warning, want all and all but one", len(failed), len(untested))
 	}
 
-	p.noteOn(userOf(1)).password = mounttest.Password
-	p.resetCount(userOf(1))
-	f.Put("reconcile/"+nameOf(1), fields{"action": "release", "count_reset": true})
-	if dry, whole := run(true), run(false); dry != 0 || whole != 0 {
-		f.T.Errorf("after a reset, got the exit codes %d and %d, want 0 for both", dry, whole)
+	p.pass(40 * time.Minute)
+	planned, failed := failures(true), failures(false)
+	if len(planned) != 1 || len(failed) != 1 || failed[0].RepairCommand != "" {
+		f.T.Fatalf("after the outage, got the failures %v of the dry run and %v of the release, want one each, without an action", planned, failed)
 	}
+
+	p.pass(time.Hour) // for the operators' budget
+	release := mounttest.CommandsIn(strings.Join(failed[0].Warnings, " "))[0]
+	p.resetCount(f.application(failed[0].Name).users[0])
+	p.request(byCommand, release)
 }
 
 // An activation leaves Oracle's count as it is, so the login after it could be the fifth.
@@ -233,7 +239,7 @@ func TestReleaseByAgentNamesALock(t *testing.T) {
 		s.add(1, 1, 0, fields{"directory": "domain"})
 		mail := s.lockVisibly(1)
 
-		got := fleet.Release(s.engine, false)(s.T.Context(), s.snapshot().Statuses()[0], false)
+		got := s.runRelease(false).Results[0]
 		if got.RepairCommand == "" || got.RepairCommand != mail.RepairCommand {
 			s.T.Errorf("got %q with the action %q, want %q", got.Message, got.RepairCommand, mail.RepairCommand)
 		}

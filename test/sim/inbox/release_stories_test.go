@@ -68,11 +68,16 @@ func releaseRejected(s *site) {
 	}
 }
 
-// loginsUnanswered lets the pod drop the checks of some users, and soon afterwards reject all logins of their proxies.
+// loginsUnanswered lets the pod answer pings, but no login, for three hours. Nobody acts on the mails.
 func loginsUnanswered(s *site) {
-	p := newBusyPod(s, 3, false, false)
-	following("dropped connections", outageAndMails)(p)
-	p.pass(2 * time.Hour)
+	s.add(1, integrations, 0, nil)
+	s.pass(time.Hour)
+	for n := 1; n <= integrations; n++ {
+		s.must(s.pod.Inject(oraclesim.Fault{Kind: oraclesim.FaultLostReply, User: userOf(n)}))
+	}
+	s.pass(3 * time.Hour)
+	s.pod.ClearFaults()
+	s.pass(4 * time.Hour)
 }
 
 // newPairShift returns an operator who knows no password, at a firm whose only integration is a pair behind a busy proxy.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/logical"
@@ -142,6 +143,10 @@ func (p *plot) replacePassword() {
 func (p *plot) renew(s *subject, side account.Side, user string) {
 	p.must(p.pod.Unlock(user))
 	if s.tokensOnly {
+		if strings.Contains(strings.ToLower(p.statusOf(s).Message), "lock and unlock the user") {
+			p.must(p.pod.Lock(user))
+			p.must(p.pod.Unlock(user))
+		}
 		p.try("reconcile/"+s.name, fields{"action": "release", "count_reset": true})
 		return
 	}

@@ -72,7 +72,7 @@ var stories = []story{
 	{name: "rotations-stop", mails: 8, play: rotationsStop},
 	{name: "locked-after-release", mails: 9, critical: 5, split: true, play: lockedAfterRelease(0, 7)},
 	{name: "two-locked-after-late-release", mails: 11, critical: 7, split: true, play: lockedAfterRelease(26*time.Hour, 1, 18)},
-	{name: "logins-unanswered", mails: 9, critical: 5, play: loginsUnanswered},
+	{name: "logins-unanswered", mails: 4, critical: 3, play: loginsUnanswered},
 	{name: "pair-after-outage", mails: 4, critical: 1, play: pairAfterOutage},
 	{name: "pair-after-refresh", mails: 6, critical: 2, play: pairAfterRefresh},
 	{name: "rejected-before-swap", mails: 3, critical: 1, play: rejectedBeforeSwap},

@@ -105,6 +105,8 @@ func (c *changer) Ask(_ context.Context, question string) (string, error) {
 
 	case asks("Did somebody unlock") && !c.unlocked:
 		return "no", nil
+	case asks("Has somebody unlocked"): // the person makes that true first
+		w.clearFailedLogins(c.name)
 	case asks("/store/"):
 		return "store", nil
 	case asks("/change/") && c.kept:

@@ -246,13 +246,22 @@ func (w *world) directories() (paths []string) {
 func (w *world) wantNoLocks() {
 	for _, s := range w.pod.States() {
 		if s.Locks > w.otherLocks[s.Name] && w.advised[s.Name] {
-			w.fail("guarantee 3: %s was locked while a person followed the advice", s.Name)
+			w.fail("guarantee 3: %s was locked while a person followed the advice, by the last of these logins:%s", s.Name, w.lastLoginsOf(s.Name))
 		}
 		if s.Locks > w.otherLocks[s.Name] && !w.unguardedFailure[s.Name] {
-			w.fail("guarantee 7: %s was locked by failed logins", s.Name)
+			w.fail("guarantee 7: %s was locked by the last of these logins:%s", s.Name, w.lastLoginsOf(s.Name))
 		}
 		w.otherLocks[s.Name] = max(w.otherLocks[s.Name], s.Locks)
 	}
+}
+
+// lastLoginsOf returns a line for each of the user's last logins, because the same seed need not repeat a lock.
+func (w *world) lastLoginsOf(user string) (lines string) {
+	logins := w.pod.Logins(user)
+	for _, login := range logins[max(0, len(logins)-12):] {
+		lines += fmt.Sprintf("\n%s %q logs in: %s", login.Time.UTC().Format(time.DateTime), login.ClientAgent, login.Reason)
+	}
+	return lines + "\nThe simulation has noticed that"
 }
 
 // findProblem returns an error if an application fails or a status is critical. It ignores the integration named except.

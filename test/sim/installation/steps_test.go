@@ -74,19 +74,19 @@ func (w *world) repairAccounts(name string) (needed bool) {
 	return needed
 }
 
-// clearFailedLogins makes Oracle count the failed logins of an integration's users from 0 again, by an unlock or, after fewer than
-// four, by signing in. It reports whether it has unlocked a user.
+// clearFailedLogins makes Oracle count the failed logins of an integration's users from 0 again. A person who can sign in does that, and any
+// other locks and unlocks the user. It reports whether it has unlocked a user.
 func (w *world) clearFailedLogins(name string) (needed bool) {
 	for _, user := range w.usersToRepair(name) {
 		switch s, _ := w.pod.State(user); {
-		case s.FailedInARow >= 4 || user == adminUser && s.FailedInARow > 0:
+		case s.FailedInARow == 0:
+		case s.FailedInARow < 4 && user != adminUser && w.knows(user) && w.signIn(user):
+		default:
 			w.note("%s is locked and unlocked", user)
 			w.actOnAdvice(user)
 			w.otherLocks[user]++
 			w.must(errors.Join(w.pod.Lock(user), w.pod.Unlock(user)))
 			needed = true
-		case s.FailedInARow > 0 && w.knows(user):
-			w.signIn(user)
 		}
 	}
 	return needed
@@ -116,10 +116,14 @@ func (w *world) removeDirectory(string) (removed bool) {
 	return removed
 }
 
-// signIn tests the password that a person has noted, which resets Oracle's count. The pod has no browser's login, so this uses the API,
-// unless that would reject the right password.
-func (w *world) signIn(user string) {
-	if s, _ := w.pod.State(user); !s.Locked && !time.Now().Before(s.APILockedUntil) {
-		w.note("%s signs in: %v", user, getLedgers(w.http, w.podURL, basic(user, w.known[user])))
+// signIn signs in with the password that a person has noted, which resets Oracle's count, and reports whether that has worked. The pod has no
+// browser's login, so this uses the API, unless that would reject the right password.
+func (w *world) signIn(user string) bool {
+	if s, _ := w.pod.State(user); s.Locked || time.Now().Before(s.APILockedUntil) {
+		return false
 	}
+
+	err := getLedgers(w.http, w.podURL, basic(user, w.known[user]))
+	w.note("%s signs in: %v", user, err)
+	return err == nil
 }

@@ -175,7 +175,9 @@ func (w *world) record(response http.ResponseWriter, r *http.Request) {
 func (w *world) newBackend(s *mounttest.Storage) logical.Backend {
 	config := logical.TestBackendConfig()
 	config.StorageView, config.Logger = watchedStorage{s, w.written}, hclog.NewNullLogger()
-	b, err := backend.New(backend.Options{Oracle: oracle.NewClientWithDialer(w.dialAsVault), Jitter: func() float64 { return 1 }})(w.t.Context(), config)
+	client := oracle.NewClientWithDialer(w.dialAsVault)
+	client.NoJitter = true // the seed would not decide that jitter
+	b, err := backend.New(backend.Options{Oracle: client, Jitter: func() float64 { return 1 }})(w.t.Context(), config)
 	w.must(err)
 	return b
 }
@@ -232,7 +234,7 @@ func (w *world) note(format string, values ...any) {
 
 func (w *world) fail(format string, values ...any) {
 	w.t.Fatalf("%s, at %s; the last steps:\n%s", fmt.Sprintf(format, values...),
-		time.Now().UTC().Format(time.DateTime), strings.Join(w.steps[max(0, len(w.steps)-8):], "\n"))
+		time.Now().UTC().Format(time.DateTime), strings.Join(w.steps[max(0, len(w.steps)-40):], "\n"))
 }
 
 func (w *world) must(err error) {

@@ -71,6 +71,12 @@ func (w *world) front(from *replica) http.HandlerFunc {
 			panic(http.ErrAbortHandler)
 		case lateAnswer, business:
 			delay(r, v.fault.delay)
+		case badGateway:
+			out.WriteHeader(http.StatusBadGateway)
+			return
+		case gatewayTimeout:
+			out.WriteHeader(http.StatusGatewayTimeout)
+			return
 		default:
 		}
 

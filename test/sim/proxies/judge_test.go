@@ -1,6 +1,7 @@
 package proxies_test
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/http"
@@ -108,14 +109,20 @@ func (w *world) testWasDisturbed(c *call) bool {
 	return false
 }
 
+// places returns how many requests of a replica may wait for the pod.
+func (w *world) places() int {
+	if w.replicas > 1 {
+		return 1
+	}
+	return cmp.Or(w.maxInFlight, 2)
+}
+
 // waitedForSlowRequests reports whether the call ran out of time while other requests waited for the pod. That is the documented limit of
 // max_in_flight. It applies if all places were taken for at least half of the minute that a request may wait.
 func (w *world) waitedForSlowRequests(c *call) bool {
-	places := 3
-	if w.replicas > 1 {
+	places := w.places()
+	if w.maxInFlight == 0 && w.vaultWasDown(c.began) {
 		places = 1
-	} else if w.vaultWasDown(c.began) {
-		places = 2
 	}
 
 	var full time.Duration
@@ -137,7 +144,8 @@ func (w *world) waitedForSlowRequests(c *call) bool {
 
 // budgetWasSpent reports whether failed logins in a row allow a replica to stop. That needs a refusal among them, and four, or fewer:
 //
-//   - One of two replicas stops after two of its own and the engine's, because it cannot know what the other has spent.
+//   - A replica stops when its own and the engine's exceed its places. It cannot know what another replica has spent, and leaves an
+//     attempt for the repair.
 //   - If the engine cannot check, a replica may stop after three. The password is probably wrong then, and the engine needs the
 //     fourth login to tell the operator.
 func (w *world) budgetWasSpent(noChecks bool) bool {
@@ -152,7 +160,7 @@ func (w *world) budgetWasSpent(noChecks bool) bool {
 
 		for i := range w.replicas {
 			own := slices.DeleteFunc(slices.Clone(row), func(v *visit) bool { return v.from != nil && v.from.index != i })
-			if len(own) >= budget/w.replicas {
+			if len(own) > w.places() {
 				return true
 			}
 		}
@@ -195,7 +203,8 @@ func (w *world) judgeRecovery() {
 	status, _ := w.operate(logical.ReadOperation, "status/gl", nil)
 	message := mounttest.AdviceOf(status)
 	var spent bool
-	w.locked(func() { w.stopped, spent = true, w.budgetWasSpent(w.paused) })
+	reportsThree := w.places() == 3 && strings.Contains(message, "count_reset") // a report includes the logins in flight
+	w.locked(func() { w.stopped, spent = true, w.budgetWasSpent(w.paused || reportsThree) })
 
 	if spent {
 		w.repair(message)

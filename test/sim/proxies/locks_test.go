@@ -16,13 +16,11 @@ type exception string
 
 // These are the exceptions of docs/guarantees.md, in its words.
 const (
-	lostRefusals  exception = "Rejections get lost"
-	hiddenRefusal exception = "A gateway hides a rejection" // it excuses no lock of the search, which has no such gateway
-	lateLogins    exception = "A service checks logins late"
-	unreported    exception = "Vault has not heard of the failed logins"
-	wrongRepair   exception = "An operator tries a wrong password"
-	afterOutage   exception = "One password has ended during an outage" // nor does this one, because the search has one integration
-	clientTokens  exception = "Oracle counts refused tokens"            // nor this one, because its pod does not count them
+	lostRefusals exception = "Rejections get lost"
+	lateLogins   exception = "A service checks logins late"
+	unreported   exception = "Vault has not heard of the failed logins"
+	falseReset   exception = "A reset of the count is false" // it excuses no lock of the search, whose operator signs in first
+	clientTokens exception = "Oracle counts refused tokens"  // nor does this one, because its pod does not count them
 
 	noException exception = "none"
 )
@@ -36,7 +34,7 @@ func TestManualListsTheAllowedLocks(t *testing.T) {
 	for _, item := range regexp.MustCompile(`(?m)^- \**([^.]*)`).FindAllStringSubmatch(section, -1) {
 		listed = append(listed, exception(item[1]))
 	}
-	if want := []exception{lostRefusals, hiddenRefusal, lateLogins, unreported, wrongRepair, afterOutage, clientTokens}; !slices.Equal(listed, want) {
+	if want := []exception{lostRefusals, lateLogins, unreported, falseReset, clientTokens}; !slices.Equal(listed, want) {
 		t.Errorf("the manual lists %q, but the search allows %q", listed, want)
 	}
 }
@@ -75,8 +73,6 @@ func (w *world) exceptionFor(row []*visit) exception {
 		return lateLogins
 	case slices.ContainsFunc(earlier, w.couldNotReport) && slices.ContainsFunc(earlier, func(v *visit) bool { return v.from != last.from }):
 		return unreported
-	case slices.ContainsFunc(row, func(v *visit) bool { return v.password == mistyped }):
-		return wrongRepair
 	}
 
 	return noException

@@ -35,7 +35,7 @@ func TestOrderOfLogins(t *testing.T) {
 		},
 		"the engine makes the last login after unclear answers": {
 			[]step{{action: changeOutside}, failingReports(time.Minute)},
-			"request request request check",
+			"request request check",
 		},
 		"an unclear answer during a test needs another test": {
 			[]step{
@@ -63,9 +63,9 @@ func TestOrderOfLogins(t *testing.T) {
 			},
 			"request test check request",
 		},
-		"two requests leave at a time while Vault is down": {
+		"one request leaves at a time while Vault is down": {
 			[]step{{action: stopVault, wait: time.Minute}, {action: changeOutside}, sends(3, ordinary, time.Second)},
-			"request request",
+			"request",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -113,7 +113,7 @@ func TestLastLoginIsNotLostOnABrokenConnection(t *testing.T) {
 }
 
 func TestSlowRequestsDoNotDelayTheTestAfterARefusal(t *testing.T) {
-	playWritten(t, func(w *world) {
+	playWrittenIn(t, threeInFlight, func(w *world) {
 		w.run(step{action: pause, wait: time.Second},
 			sends(1, request{kind: closedPath, manner: patient, fault: fault{kind: jsonPage}}, time.Second), // the service has worked
 			sends(2, request{kind: restGet, manner: patient, fault: fault{kind: lateAnswer, delay: 4 * time.Minute}}, time.Second),

@@ -16,7 +16,7 @@ import (
 )
 
 // playSeeds plays the story of each seed. Those that are a multiple of fullPaceEvery keep the default pace in long waits.
-func playSeeds(t *testing.T, draw func(*rand.Rand) story, fullPaceEvery uint64, seeds []uint64) {
+func playSeeds(t *testing.T, draw func(*rand.Rand) story, fullPaceEvery uint64, limit func(seed uint64) int, seeds []uint64) {
 	t.Helper()
 	var stopped, failedCalls int
 	locks := map[exception]int{}
@@ -24,6 +24,7 @@ func playSeeds(t *testing.T, draw func(*rand.Rand) story, fullPaceEvery uint64, 
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			s := draw(rand.New(rand.NewPCG(seed, 0)))
 			s.fullPace = seed%fullPaceEvery == 0
+			s.maxInFlight = limit(seed)
 			r := play(t, s)
 			failedCalls += r.failedCalls
 			if r.stopped {

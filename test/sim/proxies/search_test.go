@@ -34,12 +34,22 @@ func TestSearchForLockout(t *testing.T) {
 	for seed := first; seed < first+count; seed++ {
 		seeds = append(seeds, seed)
 	}
-	playSeeds(t, drawWithRotations, 10, seeds)
+	playSeeds(t, drawWithRotations, 10, sometimesThree, seeds)
 }
+
+// sometimesThree returns the default max_in_flight for three seeds in four, and otherwise the highest that is safe.
+func sometimesThree(seed uint64) int {
+	if seed%4 == 0 {
+		return alwaysThree(seed)
+	}
+	return 0
+}
+
+func alwaysThree(uint64) int { return 3 }
 
 // These seeds play cases that found bugs, but are too rare for the seeds that TestSearchForLockout plays by default.
 func TestRareStories(t *testing.T) {
-	playSeeds(t, drawSingle, 1, []uint64{
+	playSeeds(t, drawSingle, 1, alwaysThree, []uint64{
 		939, 3961, // a proxy restarts after it has reported failed logins
 		1848,   // a check waits while the right password is written
 		6098,   // a test is lost while two slow requests are in flight
@@ -48,12 +58,12 @@ func TestRareStories(t *testing.T) {
 		101635, // a rotation repairs four failed logins
 	})
 
-	playSeeds(t, drawAny, 1, []uint64{
+	playSeeds(t, drawAny, 1, alwaysThree, []uint64{
 		1750,  // tests prove nothing after unclear answers, and then a pair swaps
 		51873, // logins with the previous password are still in flight
 	})
 
-	playSeeds(t, drawWithRotations, 1, []uint64{
+	playSeeds(t, drawWithRotations, 1, alwaysThree, []uint64{
 		388,      // a first rotation repairs four failed logins, and the pod accepts its password late
 		846,      // the tests of two replicas are refused before a login has verified a rotation
 		1537,     // the engine would try a rotation's refused password again after four failed logins

@@ -14,7 +14,8 @@ type story struct {
 }
 
 type setup struct {
-	replicas    int    // one with the default limit, or two with a limit of one request each
+	replicas    int    // one, or two with a limit of one request each
+	maxInFlight int    // the limit of a single replica, or 0 for the default
 	direct      bool   // the programs use package client instead of the proxy
 	watch       bool   // Options.Watch of package client
 	directory   string // the directory's type, or "none"
@@ -126,13 +127,15 @@ const (
 	silentBefore faultKind = "silence before the login"
 
 	// The pod counts the login.
-	lateLogin   faultKind = "a late login"
-	lateAnswer  faultKind = "a late answer"
-	lateBody    faultKind = "a late body"
-	cutBody     faultKind = "a body that breaks off"
-	dropAfter   faultKind = "a dropped connection after the login"
-	silentAfter faultKind = "silence after the login"
-	business    faultKind = "a business fault"
+	lateLogin      faultKind = "a late login"
+	lateAnswer     faultKind = "a late answer"
+	lateBody       faultKind = "a late body"
+	cutBody        faultKind = "a body that breaks off"
+	dropAfter      faultKind = "a dropped connection after the login"
+	silentAfter    faultKind = "silence after the login"
+	business       faultKind = "a business fault"
+	badGateway     faultKind = "a gateway's 502 after the login"
+	gatewayTimeout faultKind = "a gateway's 504 after the login"
 )
 
 // latestLogin limits how long the pod keeps a request before it looks at the login. Without a limit, any number of abandoned requests

@@ -256,7 +256,7 @@ func (w *world) startReplica(index int) {
 	r.alive, r.stop = context.WithCancel(w.t.Context())
 	front := memnet.Serve(w.front(r))
 	context.AfterFunc(r.alive, front.Close)
-	limit := 0
+	limit := w.maxInFlight
 	if w.replicas > 1 {
 		limit = 1
 	}
@@ -311,7 +311,7 @@ func (r *replica) ReadWithDataWithContext(ctx context.Context, path string, argu
 	w := r.world
 	began := time.Now()
 	secret, err := w.vault.API.Logical().ReadWithDataWithContext(ctx, path, arguments)
-	if err == nil {
+	if secret != nil {
 		w.locked(func() {
 			r.user, _ = secret.Data["username"].(string)
 			r.expires, _ = time.Parse(time.RFC3339, fmt.Sprint(secret.Data["expires_time"]))

@@ -22,6 +22,9 @@ func playWritten(t *testing.T, story func(*world)) {
 	playWrittenIn(t, setup{replicas: 1, directory: "none", checkPeriod: "6h", bodyLoginOnly: true}, story)
 }
 
+// threeInFlight is the setup of playWritten with the highest safe max_in_flight.
+var threeInFlight = setup{replicas: 1, maxInFlight: 3, directory: "none", checkPeriod: "6h", bodyLoginOnly: true}
+
 // playWrittenIn is like playWritten, for any setup.
 func playWrittenIn(t *testing.T, s setup, story func(*world)) {
 	t.Helper()
@@ -141,7 +144,7 @@ func TestAcceptedTestClearsReportedLogins(t *testing.T) {
 	})
 }
 
-// Three refused requests and an unanswered check leave one attempt. The operator runs the action, and knows the valid password.
+// Two refused requests and an unanswered check leave the spare attempt. The operator runs the action, and knows the valid password.
 func TestActionAfterRefusalsAndALostCheckLocksNothing(t *testing.T) {
 	for name, tc := range map[string]struct {
 		password string

@@ -138,7 +138,7 @@ func (c *checker) afterLogin(user string, by party, log []oraclesim.Login, befor
 		if c.count(user, others, time.Time{})+c.lostChanges(user, true) == 0 && len(c.runs[user]) >= 5 {
 			c.failures = append(c.failures, fmt.Sprintf("promise 16: engine and people locked %s together: %v", user, c.runs[user]))
 		}
-		if c.count(user, person, time.Time{})+c.count(user, others, time.Time{})+c.lostChanges(user, true) == 0 {
+		if c.count(user, person, time.Time{})+c.count(user, others, time.Time{})+c.lostChanges(user, true) == 0 && !c.retriedAfterStall(user, asOf) {
 			c.failures = append(c.failures, fmt.Sprintf("promise 1: the engine alone locked %s: %v", user, c.runs[user]))
 		}
 	}
@@ -206,6 +206,9 @@ func (c *checker) checkBudget(user string, by party, asOf loginInfo) {
 	switch by {
 	case engine:
 		promise, budget, n = 2, asOf.policy.LoginFailureBudget, c.count(user, engine, time.Time{})
+		if c.retriedAfterStall(user, asOf) {
+			budget++
+		}
 	case person:
 		promise = 3
 		budget = asOf.policy.OperatorLoginBudget
@@ -218,6 +221,17 @@ func (c *checker) checkBudget(user string, by party, asOf loginInfo) {
 		c.failures = append(c.failures,
 			fmt.Sprintf("promise %d: %d failed logins of %s by %s, its budget is %d: %v", promise, n, user, by, budget, c.runs[user]))
 	}
+}
+
+// retriedAfterStall reports whether the user's last failed login may be the one that the engine sends after its logins got no answer.
+func (c *checker) retriedAfterStall(user string, asOf loginInfo) bool {
+	run := c.runs[user]
+	if len(run) < 2 || asOf.policy.HoldPeriod == 0 {
+		return false
+	}
+	earlier := run[:len(run)-1]
+	waited := asOf.at.Sub(earlier[len(earlier)-1].at) >= min(4*time.Hour, asOf.policy.HoldPeriod)-time.Minute
+	return waited && !slices.ContainsFunc(earlier, func(l failedLogin) bool { return l.refusalStored })
 }
 
 // adminLockCount returns how often an administrator has locked the user.

@@ -23,10 +23,10 @@ const (
 // TestGuardInAnyOrder runs the engine against the simulated Oracle with random sequences of actions by operators, other clients
 // and administrators, and of network faults, clock changes and crashes. It checks these promises:
 //
-//  1. The engine's own logins never lock an account, whatever the lock threshold is.
-//  2. The engine causes at most login_failure_budget refused logins in a row. It does not log in if a directory that it has just
-//     asked shows that one more failure would lock the account. After an unanswered login, it sends no other until that one can
-//     no longer arrive.
+//  1. The engine's own logins never lock an account, whatever the lock threshold is, unless every refusal before the last was lost.
+//  2. The engine causes at most login_failure_budget refused logins in a row, and one more, hours later, if it has seen none of
+//     those refusals. It does not log in if a directory that it has just asked shows that one more failure would lock the account.
+//     After an unanswered login, it sends no other until that one can no longer arrive.
 //  3. Operators cause at most operator_login_budget refused logins in a row within any operator_login_window, by the engine's clock.
 //  4. A state that the status reports as confirmed was true in Oracle when it was observed.
 //  5. After an outage, the status is ok within one check period.

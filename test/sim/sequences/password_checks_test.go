@@ -60,6 +60,12 @@ func (w *world) checkCreds() {
 		return
 	}
 
+	if stored.Rotation.phase() == "sent" && stored.Standby == nil { // the read has waited for the rotation's outcome
+		if stored, _ = w.integration(); stored.Rotation.phase() == "sent" {
+			w.checker.failf("creds serve a password that a rotation may have replaced")
+		}
+	}
+
 	if turn := stored.Rotation.Turn; turn != nil && turn.Phase == "unverified" && got.data["password"] == turn.Password {
 		stored.Password = turn.Password // Oracle has confirmed it, and the engine waits before it verifies it
 		stored.Version++
