@@ -91,6 +91,21 @@ func TestNobodySendsTheFifthLogin(t *testing.T) {
 	}
 }
 
+// The proxy is idle while checks and mistyped writes fail, so it has seen no refusal itself.
+func TestProxySendsNoUnverifiedPasswordAsTheFifthLogin(t *testing.T) {
+	playWrittenIn(t, setup{replicas: 1, directory: "fusion", checkPeriod: "1h"}, func(w *world) {
+		w.run(step{action: changeOutside})
+		time.Sleep(27 * time.Hour)
+		for _, typo := range []string{mistyped + "a", mistyped + "b"} {
+			_, _ = w.operate(logical.PatchOperation, "integrations/gl", fields{"password": typo})
+		}
+		w.wantFailedLogins("after two checks and two writes", 4)
+
+		w.try(logical.PatchOperation, "integrations/gl", fields{"password": mistyped + "c", "verify_connection": false})
+		w.wantFailedLogins("in the end", 4)
+	})
+}
+
 func (w *world) addOtherIntegration() {
 	mounttest.Must(w.t, w.pod.AddUser(oraclesim.User{Name: "API_AP", Password: firstPassword}))
 	_, err := w.operate(logical.UpdateOperation, "integrations/ap",
