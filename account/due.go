@@ -221,12 +221,15 @@ func (s Snapshot) RotationResumesAt(now time.Time) time.Time {
 
 	// The rotation's next step is a login, which the lockout guard must allow.
 	at := s.settleWaitEndsAt(now)
+	if end := s.AccountToRotate().Ledger.InFlightUntil(now); now.Before(end) {
+		return clock.Later(at, end)
+	}
 	switch decision := s.AccountToRotate().AllowLogin(lockout.BySettling, now); {
 	case decision.Denial == lockout.Allowed && r.Phase == PhaseUnresolved && s.settleRetryFutile():
 		return time.Time{}
 	case decision.Denial == lockout.Allowed:
 		return at
-	case decision.Denial == lockout.DenyInFlight, decision.Denial == lockout.DenyUnlockedWaiting:
+	case decision.Denial == lockout.DenyUnlockedWaiting:
 		return clock.Later(at, decision.Until)
 	case r.Phase == PhaseSent, r.Propagating(): // Resume anyway, to run the steps that need no login and record that none is allowed.
 		return at

@@ -26,7 +26,7 @@ func (s Snapshot) Hold(now time.Time) lockout.Hold {
 
 // HeldIndefinitely reports whether the engine's logins stay blocked until an operator acts or a directory shows that they are safe.
 func (s Snapshot) HeldIndefinitely(now time.Time) bool {
-	return lockout.Allow(s.Ledger, s.Policy.Limits, lockout.ByEngine, now).NeedsOperator()
+	return lockout.Forecast(s.Ledger, s.Policy.Limits, lockout.ByEngine, now).NeedsOperator()
 }
 
 // tokenChecksStopped reports whether the guard lets no check send a token until a person acts.
@@ -59,13 +59,13 @@ func (s Snapshot) AllowRelease(countReset bool, now time.Time) lockout.Decision 
 	return decision
 }
 
-// AllowLogin returns the guard's decision on the account's next login with a password. During a rotation, that is the rotation's login.
+// AllowLogin returns the guard's forecast for the account's next login with a password. During a rotation, that is the rotation's login.
 func (s Snapshot) AllowLogin(by lockout.Initiator, now time.Time) lockout.Decision {
 	ledger := s.Ledger
 	if s.ChecksBarred() {
 		ledger = s.Integration.Rotation.progress().LedgerForNewPassword(ledger)
 	}
-	return lockout.Allow(ledger, s.Policy.Limits, by, now)
+	return lockout.Forecast(ledger, s.Policy.Limits, by, now)
 }
 
 // releasesOnlyToken reports whether a release is needed only for the account's tokens.

@@ -125,7 +125,7 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 	answer.Warnings = append(answer.Warnings, rotationRiskWarnings(snapshot)...)
 	if endedVersion > 0 && clock.Now().Before(servedUntil) {
 		answer.AddWarning(fmt.Sprintf("this rotation ends a password that was served with a ttl until %s: "+
-			"let applications get the new one now, as in `vault read MOUNT/creds/%s`, "+
+			"let applications get the new one as soon as `vault read MOUNT/creds/%s` returns it, "+
 			"because their logins with the old password can lock the account", clock.Stamp(servedUntil), req.name))
 	}
 	return answer, nil

@@ -259,3 +259,37 @@ func TestPodReleaseSparesLastAttemptsUntilOneIsAccepted(t *testing.T) {
 		})
 	}
 }
+
+// A gateway answers 502 after the pod has seen each login. The accounts must count as held from the moment that a release has ended.
+func TestReleaseWithoutAResponseLiftsNoHold(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: http.StatusBadGateway, AfterLogin: true}))
+		m.Check()
+		m.Advance(time.Minute)
+		if status := m.Check(); status["held"] != true || !strings.Contains(fmt.Sprint(status["message"]), fmt.Sprint(status["held_until"])) {
+			t.Errorf("after two checks, held is %v, and the message is %q, want the time of the next try", status["held"], status["message"])
+		}
+		m.Advance(time.Minute)
+
+		answer := m.Put("release", fields{"server_url": m.Sim.URL()})
+
+		if got := fmt.Sprint(answer.Data["released"], answer.Data["held"]); got != "[] [gl]" {
+			t.Errorf("released and held are %s, want [] [gl]", got)
+		}
+		mounttest.AssertFields(t, "at once", m.Read("status/gl"), fields{"reason": "login_unanswered", "held": true})
+	})
+}
+
+// Another program has failed four times. Applications would keep reading the replaced password, and their first login would lock the account.
+func TestFirstRotationNeedsAnAttemptToVerifyIt(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewRotatingMount(t, mounttest.ThroughDomain, oraclesim.Switches{})
+	m.FailLogins(mounttest.User, 4)
+
+	m.RefusedAs(usererror.RotationFailed, logical.UpdateOperation, "rotate/gl", nil)
+
+	if !m.Sim.Pod().HasPassword(mounttest.User, mounttest.Password) {
+		t.Error("the rotation has replaced the password that applications read")
+	}
+}

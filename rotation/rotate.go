@@ -135,7 +135,7 @@ func (r *Rotator) checkAndSendPassword(ctx context.Context, cred account.Credent
 
 	// A directory can replace a password without knowing it, so the lookup has not tested the stored one.
 	if cred.RotationMethod == account.MethodDirectory {
-		outcome, result, err := r.checkMayReplacePassword(ctx, cred, user.Status)
+		outcome, result, err := r.checkMayReplacePassword(ctx, cred, withLookup(ledgerBefore, cred, ledgerBefore.Revision, user), user.Status)
 		if err != nil {
 			return Outcome{}, err
 		}
@@ -160,13 +160,23 @@ func (r *Rotator) checkAndSendPassword(ctx context.Context, cred account.Credent
 
 // checkMayReplacePassword returns a failure if a directory must not replace the password now. The engine may replace only the stored password,
 // whereas an operator may replace any. But until a login verifies a single account's first rotation, applications keep reading the replaced
-// password. So for an operator, that rotation requires that the pod answers a ping.
-func (r *Rotator) checkMayReplacePassword(ctx context.Context, cred account.Credential, status oracle.UserStatus) (Outcome, *account.Verification, error) {
+// password. So for an operator, that rotation requires that the pod answers a ping. While the stored password works, it also requires that
+// the account has an attempt left for that login.
+func (r *Rotator) checkMayReplacePassword(
+	ctx context.Context, cred account.Credential, ledger lockout.Ledger, status oracle.UserStatus,
+) (Outcome, *account.Verification, error) {
 	if cred.Progress.By != lockout.ByOperator {
 		return r.checkNotChangedElsewhere(ctx, cred, status)
 	}
 	if !cred.VerificationUrgent() || cred.Integration.Disabled {
 		return Outcome{}, nil, nil
+	}
+
+	now := clock.Now()
+	decision := lockout.Allow(ledger.ForRotatedPassword(), cred.Policy.Limits, lockout.ByOperator, now)
+	atLastAttempt := decision.Denial == lockout.DenyLastAttempt || decision.Denial == lockout.DenyRefusedInARow
+	if s, found := r.store.Cache().Snapshot(cred.Owner.Name); atLastAttempt && found && !s.PasswordUnusable(now) {
+		return loginDeniedOutcome(decision), nil, nil
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, jobs.LoginTimeout/2)
@@ -238,15 +248,20 @@ func (r *Rotator) recordLockState(ctx context.Context, cred account.Credential, 
 	}
 
 	return r.verifier.updateLedgerWithLockHeld(ctx, cred.Account(*cred.AccountToRotate()), func(l lockout.Ledger) lockout.Ledger {
-		return l.OnlyFromDirectory(cred.LookupDirectoryID()).WithObservation(lockout.Observation{
-			DirectoryID:       cred.LookupDirectoryID(),
-			IntegrationID:     cred.OwnerID,
-			CredentialVersion: cred.Integration.CredentialVersion,
-			ObservedAt:        user.DirectoryAnsweredAt,
-			LedgerRevision:    before.Revision,
-			Status:            user.Status,
-		}, cred.Policy.Limits, user.DirectoryAnsweredAt)
+		return withLookup(l, cred, before.Revision, user)
 	})
+}
+
+// withLookup returns the ledger with the result of a rotation's lookup, which began at the given revision of the ledger.
+func withLookup(l lockout.Ledger, cred account.Credential, revision int64, user TimedStatus) lockout.Ledger {
+	return l.OnlyFromDirectory(cred.LookupDirectoryID()).WithObservation(lockout.Observation{
+		DirectoryID:       cred.LookupDirectoryID(),
+		IntegrationID:     cred.OwnerID,
+		CredentialVersion: cred.Integration.CredentialVersion,
+		ObservedAt:        user.DirectoryAnsweredAt,
+		LedgerRevision:    revision,
+		Status:            user.Status,
+	}, cred.Policy.Limits, user.DirectoryAnsweredAt)
 }
 
 // sendOnce asks Oracle once to set the new password, and continues the rotation according to the answer.

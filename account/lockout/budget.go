@@ -39,14 +39,10 @@ func (l Ledger) EngineBudgetSpent(limits Limits) bool {
 }
 
 // BudgetSpentByUnanswered reports whether the engine has stopped logging in although Oracle has not refused it often enough for that: logins
-// got no answer, or the failures of readers have left none to test the stored password. It returns false while a login with a password is
-// still in flight.
+// got no answer, or the failures of readers have left none to test the stored password. A login that awaits its answer does not
+// count yet.
 func (l Ledger) BudgetSpentByUnanswered(limits Limits, now time.Time) bool {
-	l = l.withoutInFlightToken(now)
-	if l.inFlight(now) {
-		return false
-	}
-
+	l = l.withoutRunningLogin(now)
 	byEngine := l.EngineBudgetSpent(limits) && l.RefusedLogins() < limits.LoginFailureBudget
 	untested := l.ReaderFailures > 0 && l.holdStart().IsZero() && (l.keepsSpareAttempt() || l.ConsecutiveFailuresAtMax())
 	return byEngine || untested

@@ -1,13 +1,26 @@
 package lockout
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // Allow decides whether a login with a password may be sent now. The package comment lists its cases in the same order.
 func Allow(l Ledger, limits Limits, by Initiator, now time.Time) Decision {
 	if end := l.InFlightUntil(now); now.Before(end) {
 		return Decision{Denial: DenyInFlight, Until: end}
 	}
+	return l.decide(limits, by, now)
+}
 
+// Forecast returns the decision for a status or its advice. Unlike Allow, it ignores that a login may still be in flight, which ends within
+// a minute. It does not count a login that awaits its answer.
+func Forecast(l Ledger, limits Limits, by Initiator, now time.Time) Decision {
+	return l.withoutRunningLogin(now).decide(limits, by, now)
+}
+
+// decide applies all cases but the first.
+func (l Ledger) decide(limits Limits, by Initiator, now time.Time) Decision {
 	l = l.AsOf(limits, now)
 	if denial := l.ObservedDenial(); denial != Allowed {
 		return Decision{Denial: denial}
@@ -119,6 +132,15 @@ func (l Ledger) InFlightUntil(now time.Time) time.Time {
 		}
 	}
 	return end
+}
+
+// withoutRunningLogin returns the ledger without the charge of a login or token that awaits its answer.
+func (l Ledger) withoutRunningLogin(now time.Time) Ledger {
+	isRunning := func(c Charge) bool { return c.State == ChargePending && now.Before(c.SendDeadline.Add(loginMargin)) }
+	if slices.ContainsFunc(l.Charges, isRunning) {
+		l.Charges = without(l.Charges, isRunning)
+	}
+	return l
 }
 
 // inFlight reports whether a login could still reach Oracle.

@@ -20,8 +20,8 @@ type Hold struct {
 func HoldOf(l Ledger, limits Limits, now time.Time) Hold {
 	hold := Hold{FirstFailedLoginAt: l.firstRefusal(), RefusedLogins: l.RefusedLogins()}
 
-	decision := Allow(l.withoutInFlightToken(now), limits, ByEngine, now)
-	if decision.Denial == Allowed || decision.Denial == DenyInFlight {
+	decision := Forecast(l, limits, ByEngine, now)
+	if decision.Denial == Allowed {
 		return hold
 	}
 

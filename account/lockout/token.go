@@ -72,18 +72,6 @@ func (l Ledger) WithTokenOutcome(charge Charge, login oracle.LoginResult, now ti
 	return l
 }
 
-// withoutInFlightToken returns the ledger without the charge of a token that awaits its answer. A token does not test the password, so a
-// hold on password logins must stay visible while the token is in flight.
-func (l Ledger) withoutInFlightToken(now time.Time) Ledger {
-	isRunning := func(c Charge) bool {
-		return c.Token && c.State == ChargePending && now.Before(c.SendDeadline.Add(loginMargin))
-	}
-	if slices.ContainsFunc(l.Charges, isRunning) {
-		l.Charges = without(l.Charges, isRunning)
-	}
-	return l
-}
-
 // RefusedTokens returns the number of tokens in the ledger that the pod refused.
 func (l Ledger) RefusedTokens() int {
 	return l.countCharges(func(c Charge) bool { return c.Token && c.State == ChargeRefused })

@@ -49,7 +49,7 @@ func DirectoryStatusOf(d account.Directory, h account.DirectoryHealth, l lockout
 	}
 
 	diagnosed := diagnoseDirectory(d, h, status.State, hold, now)
-	if lockout.Allow(l, p.Limits, lockout.ByOperator, now).Denial == lockout.DenyRefusedInARow {
+	if lockout.Forecast(l, p.Limits, lockout.ByOperator, now).Denial == lockout.DenyRefusedInARow {
 		diagnosed = withDirectoryCountReset(diagnosed, d, h)
 	}
 	diagnosed = withDirectoryRemovalAdvice(diagnosed, d, status.State)

@@ -198,10 +198,10 @@ func (t messageInput) neverChecked() diagnosis {
 	}
 
 	// The step depends on whether the guard allows the engine, or only an operator, to log in.
-	engine := lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByEngine, t.now)
-	operator := lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByOperator, t.now)
+	engine := lockout.Forecast(t.Ledger, t.Policy.Limits, lockout.ByEngine, t.now)
+	operator := lockout.Forecast(t.Ledger, t.Policy.Limits, lockout.ByOperator, t.now)
 	switch {
-	case engine.Denial == lockout.Allowed, engine.Denial == lockout.DenyInFlight:
+	case engine.Denial == lockout.Allowed:
 		return d.do(scheduledStep, t.checkCommand())
 	case engine.Denial == lockout.DenyAccountUnable:
 		// The directory does not know the user. Any other problem that it shows would have led to another reason.

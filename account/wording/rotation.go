@@ -44,6 +44,8 @@ func (t messageInput) unverifiedRotationEffect() string {
 		return "Applications already read the new password."
 	case r.Pair:
 		return t.stillWorkEffectIfChecked()
+	case r.Phase == account.PhaseSent:
+		return "Applications get no password from Vault meanwhile."
 	}
 	return "Applications still read the previous password, which Oracle may reject by now."
 }

@@ -68,7 +68,7 @@ func release(e *engine.Client, pods podReleases, countReset bool) Action {
 			return Resultf(Failed, "still held: %s", s.Message).WithDefaultRepairCommand(s.RepairCommand).withWarnings(warnings...).
 				throttledIf(s.Reason == account.ReasonThrottled)
 		}
-		if why, command := unverifiedReleaseAdvice(selected, s, countReset); why != "" {
+		if why, command := unverifiedReleaseAdvice(selected, s); why != "" {
 			return Resultf(Unfinished, "the hold is lifted, but Oracle has accepted no login: %s", why).
 				WithDefaultRepairCommand(command).withWarnings(warnings...)
 		}
@@ -103,7 +103,7 @@ func releaseFields(side account.Side, countReset bool) engine.Fields {
 // unverifiedReleaseAdvice returns the message and repair command for a password or token whose hold was lifted although Oracle accepted no
 // login, and otherwise empty strings. That happens if the test login gets no answer, or if a token is refused for a different reason than
 // before.
-func unverifiedReleaseAdvice(before, after estate.Status, countReset bool) (message, command string) {
+func unverifiedReleaseAdvice(before, after estate.Status) (message, command string) {
 	if before.Token != nil && before.Token.Reason == account.ReasonTokenRefused && after.Token != nil &&
 		after.Token.Severity != account.SeverityOK && !isLater(after.Token.LastSuccess, before.Token.LastSuccess) {
 		return after.Token.Message, after.Token.RepairCommand
@@ -112,9 +112,7 @@ func unverifiedReleaseAdvice(before, after estate.Status, countReset bool) (mess
 	for _, side := range sidesToRelease(before) {
 		was := accountOn(side, before)
 		is := accountOn(side, after)
-		// With countReset, RefusedLogins is zero whatever Oracle answered, so look for an inconclusive check too.
-		if was.Held && !before.RotationInProgress() && (is.RefusedLogins > 0 || (countReset && after.CheckInconclusive)) &&
-			!isLater(is.LastSuccess, was.LastSuccess) {
+		if was.Held && !before.RotationInProgress() && !isLater(is.LastSuccess, was.LastSuccess) {
 			return is.Message, is.RepairCommand
 		}
 	}
