@@ -263,8 +263,8 @@ func TestTerraformWritesEphemeralPassword(t *testing.T) {
 	once := e2etest.Logins(pod, "API_GL")
 	operator := asProvider(m, e2etest.OperatorPolicy)
 	operator.Write("integrations/gl", handover).Want(http.StatusOK).Has(e2etest.Fields{"state": "ok", "credential_version": 1})
-	if n := e2etest.Logins(pod, "API_GL"); n != once {
-		t.Errorf("the second write of the same password spent %d logins", n-once)
+	if n := e2etest.Logins(pod, "API_GL"); n != once+1 {
+		t.Errorf("the second write of the same password sent %d logins, want the one of its check", n-once)
 	}
 
 	// After a rotation, the old password in the configuration is refused without a login, and the credential is unchanged.

@@ -3,6 +3,7 @@
 package crashes_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -68,7 +69,9 @@ func (s *snapshot) reconcileDirectory(action string, live func(storedEntry) stri
 		},
 		again: func(tr *trial) {
 			if d, _, _ := tr.readEntry("directory/idm"); d.Rotation.Turn.Phase != "" || tr.live(mounttest.AdminUser) != d.Password {
-				say(tr)
+				// A login that the fault has left without an answer is the fourth.
+				resets := strings.Contains(mounttest.AdviceOf(tr.Read("directories/idm")), "count_reset=true")
+				update("directories/idm/reconcile", mounttest.Merge(data, map[string]any{"count_reset": resets}))(tr)
 			}
 		},
 	}

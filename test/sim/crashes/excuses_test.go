@@ -107,8 +107,11 @@ func (tr *trial) followDirectory() string {
 			_, _ = tr.Do(logical.PatchOperation, "directories/idm", map[string]any{"password": live})
 			return actWrite
 		case strings.Contains(message, action):
-			resets := strings.Contains(message, "count_reset=true")
-			_, _ = tr.Do(logical.UpdateOperation, "directories/idm/reconcile", map[string]any{"action": action, "count_reset": resets})
+			data := map[string]any{"action": action, "count_reset": strings.Contains(message, "count_reset=true")}
+			if action == string(account.Adopt) {
+				data["password"] = live
+			}
+			_, _ = tr.Do(logical.UpdateOperation, "directories/idm/reconcile", data)
 			return action
 		}
 	}

@@ -54,8 +54,9 @@ func (s *snapshot) reconcile(action string, live func(k storedUser, pending stri
 	return scenario{name: "reconcile " + action, start: s, run: run, again: (*trial).followIfUnsettled}
 }
 
-// lastRetryOver is how long logins must go unanswered until the engine has given up. It tries once more after four hours.
-const lastRetryOver = 7 * time.Hour
+// lastRetryOver is how long logins must go unanswered until the engine has given up. It tries once more after four hours, and a pair's
+// rotation resumes up to six hours later, both for that try and to note its result.
+const lastRetryOver = 17 * time.Hour
 
 // leaveUnresolved starts a rotation whose answers are lost, and uses up the engine's budget. It loses the answers to the logins
 // too. With an identity domain, whose count would give that budget back, it has the logins refused instead.
