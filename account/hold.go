@@ -31,8 +31,7 @@ func (s Snapshot) HeldIndefinitely(now time.Time) bool {
 
 // tokenChecksStopped reports whether the guard lets no check send a token until a person acts.
 func (s Snapshot) tokenChecksStopped(now time.Time) bool {
-	denial := lockout.AllowToken(s.Ledger, now).Denial
-	return denial == lockout.DenyLastAttempt || denial == lockout.DenyRefusedInARow
+	return lockout.AllowToken(s.Ledger, now).AtLastAttempt()
 }
 
 // CanBeReleased reports whether the engine has suspended password checks or token checks. An operator can then force a check by calling

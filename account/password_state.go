@@ -43,9 +43,7 @@ func (s Snapshot) PasswordState(now time.Time) PasswordState {
 // UnverifiedAtLastAttempt reports whether the stored password has never logged in, and one more failed login could lock the account. If
 // that password was mistyped, the first reader to send it would lock the account.
 func (s Snapshot) UnverifiedAtLastAttempt(now time.Time) bool {
-	denial := s.AllowLogin(lockout.ByOperator, now).Denial
-	atLastAttempt := denial == lockout.DenyRefusedInARow || denial == lockout.DenyLastAttempt
-	return atLastAttempt && !s.Integration.Rotation.StoredPasswordEverWorked && !s.ChecksBarred()
+	return s.AllowLogin(lockout.ByOperator, now).AtLastAttempt() && !s.Integration.Rotation.StoredPasswordEverWorked && !s.ChecksBarred()
 }
 
 // MayCheckAfterReport reports whether to run a check when an application reports a refused login. Such reports cause at most one check per

@@ -36,3 +36,8 @@ const (
 func (d Decision) NeedsOperator() bool {
 	return d.Denial == DenyHeldForPerson || d.Denial == DenyRefusedInARow || (d.Denial == DenyUnansweredTooOften && d.Until.IsZero())
 }
+
+// AtLastAttempt reports whether the login is denied because its failure could lock the account, by the guard's count or the directory's.
+func (d Decision) AtLastAttempt() bool {
+	return d.Denial == DenyRefusedInARow || d.Denial == DenyLastAttempt
+}
