@@ -49,10 +49,11 @@ type Policy struct {
 	Modified time.Time `json:"modified"` // when the policy last changed; zero for the built-in default
 }
 
-// DefaultPolicy returns the built-in policy, which assumes Oracle's default password age of 90 days and checks every hour.
+// DefaultPolicy returns the built-in policy. It assumes Oracle's default password age of 90 days, and checks often enough to see a lock
+// that ends by itself after 30 minutes.
 func DefaultPolicy() Policy {
 	return Policy{
-		CheckPeriod:      time.Hour,
+		CheckPeriod:      15 * time.Minute,
 		PasswordMaxAge:   90 * Day,
 		ExpiryWarning:    14 * Day,
 		FailureThreshold: 3,

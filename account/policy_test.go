@@ -14,7 +14,7 @@ import (
 func TestDefaultPolicy(t *testing.T) {
 	t.Parallel()
 	want := account.Policy{
-		CheckPeriod: time.Hour, PasswordMaxAge: 90 * 24 * time.Hour, ExpiryWarning: 14 * 24 * time.Hour, FailureThreshold: 3,
+		CheckPeriod: 15 * time.Minute, PasswordMaxAge: 90 * 24 * time.Hour, ExpiryWarning: 14 * 24 * time.Hour, FailureThreshold: 3,
 		Limits: lockout.Limits{
 			LoginFailureBudget: 2, OperatorLoginBudget: 2, OperatorLoginWindow: time.Hour, HoldPeriod: 24 * time.Hour,
 			UnlockDelay: time.Hour,

@@ -79,7 +79,7 @@ func TestNewPasswordIsTriedOnceWhileEngineIsHeld(t *testing.T) {
 		}
 
 		m.Patch("integrations/gl", map[string]any{"password": "Second-Horse-9", "verify_connection": false})
-		time.Sleep(time.Hour)
+		time.Sleep(15 * time.Minute)
 		if status := m.Read("status/gl"); status["state"] != "ok" || m.Logins() != 3 {
 			t.Errorf("after %d logins status answered %v", m.Logins(), status)
 		}

@@ -63,7 +63,7 @@ func TestDurationsAreShownWithUnits(t *testing.T) {
 	read := m.Read("policies/default")
 	mounttest.AssertExactFields(t, read, map[string]any{
 		"expiry_warning": int64(1209600),
-		"durations":      "check_period=1h expiry_warning=14d hold_period=1d operator_login_window=1h password_max_age=90d unlock_delay=1h",
+		"durations":      "check_period=15m expiry_warning=14d hold_period=1d operator_login_window=1h password_max_age=90d unlock_delay=1h",
 	})
 	m.Put("policies/copy", mounttest.AsJSON(t, read))
 	mounttest.AssertExactFields(t, m.Read("policies/copy"), read)

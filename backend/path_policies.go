@@ -30,7 +30,7 @@ func policyRows() []policyField {
 	return []policyField{
 		{
 			"check_period", func(p *account.Policy) any { return &p.CheckPeriod }, true,
-			"Interval between checks, at least 1m (default 1h). Not together with check_schedule.",
+			"Interval between checks, at least 1m (default 15m). Not together with check_schedule.",
 		},
 		{
 			"check_schedule", func(p *account.Policy) any { return &p.CheckSchedule }, true,
@@ -207,8 +207,8 @@ On Vault Enterprise, the engine also registers rotation_period and rotation_sche
 Vault's rotation manager. If that fails, the write returns a warning, and the engine's own
 schedule still rotates the passwords.
 
-    vault write oracle-financials/policies/month-end check_period=15m expiry_warning=21d
-    vault patch oracle-financials/integrations/gl-prod policy=month-end
+    vault write oracle-financials/policies/critical check_period=5m expiry_warning=21d
+    vault patch oracle-financials/integrations/gl-prod policy=critical
     vault write oracle-financials/policies/prod rotate_before_expiry=14d
     vault write oracle-financials/policies/sundays rotation_schedule="0 3 * * 0" rotation_window=2h
     vault write oracle-financials/policies/nightly check_schedule="30 2 * * *"
@@ -222,7 +222,7 @@ func pathPoliciesList(b *backend) *framework.Path {
 }
 
 func (b *backend) policyList(_ context.Context, _ request) (*logical.Response, error) {
-	return logical.ListResponse(b.cache.PolicyNames()), nil
+	return logical.ListResponse(b.cache.WithUnreadableNames(store.KindPolicy, b.cache.PolicyNames())), nil
 }
 
 func (b *backend) policyRead(_ context.Context, req request) (*logical.Response, error) {

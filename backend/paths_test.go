@@ -70,7 +70,7 @@ func TestPolicies(t *testing.T) {
 	night = m.Read("policies/night")
 	mounttest.AssertExactFields(t, night, map[string]any{
 		"check_schedule":   nil,
-		"check_period":     int64(3600),
+		"check_period":     int64(900),
 		"password_max_age": int64(90 * 86400),
 	})
 
@@ -82,7 +82,7 @@ func TestPolicies(t *testing.T) {
 
 	m.Put("policies/default", map[string]any{"check_period": 60})
 	m.Delete("policies/default")
-	if got := m.Read("policies/default")["check_period"]; got != int64(3600) {
+	if got := m.Read("policies/default")["check_period"]; got != int64(900) {
 		t.Errorf("deleted, the default policy checks every %v", got)
 	}
 	if keys := m.List("policies/")["keys"].([]string); len(keys) != 1 || keys[0] != "default" {

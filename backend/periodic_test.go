@@ -22,13 +22,13 @@ func TestPeriodicCallStartsAnUninitializedEngine(t *testing.T) {
 		m.Sweeps = false // the next engine is not initialized
 		m.Restart()
 		before := m.Logins()
-		for range 3 * 60 {
+		for range 45 {
 			time.Sleep(time.Minute)
 			_, err := m.Backend.HandleRequest(t.Context(), &logical.Request{Operation: logical.RollbackOperation, Storage: m.Storage})
 			mounttest.Must(t, err)
 		}
-		if checks := m.Logins() - before; checks < 2 || checks > 3 {
-			t.Errorf("%d hourly checks in three hours", checks)
+		if checks := m.Logins() - before; checks < 3 || checks > 4 {
+			t.Errorf("got %d checks in 45 minutes, want 3 or 4", checks)
 		}
 	})
 }

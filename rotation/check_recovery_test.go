@@ -75,6 +75,7 @@ func TestOutageAfterUnlockIsRetriedWithBackoff(t *testing.T) {
 	faults := map[string]oraclesim.Fault{"503": mounttest.Unavailable, "no connection": {Kind: oraclesim.FaultDrop}}
 	each(t, faults, func(t *testing.T, fault oraclesim.Fault) {
 		runCheck(t, domain, func(t *testing.T, f *fixture) {
+			f.Put("policies/default", fields{"check_period": "1h"})
 			f.lock()
 			f.Check()
 			f.must(f.pod.Unlock(mounttest.User))

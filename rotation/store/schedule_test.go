@@ -88,7 +88,7 @@ func TestCleanupStopsEverythingWithinOneSecond(t *testing.T) {
 		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, &logical.InmemStorage{})
 		m.Write()
 		mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultHang, AfterLogin: true}))
-		time.Sleep(time.Hour) // a check is under way and hangs
+		time.Sleep(15 * time.Minute) // a check is under way and hangs
 
 		began := time.Now()
 		m.Backend.Cleanup(t.Context())
