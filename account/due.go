@@ -19,6 +19,9 @@ const (
 
 // NextSweepAction returns the sweep's next action and its time, which is zero if an operator must act first. Status and dry runs use it too.
 func (s Snapshot) NextSweepAction(now time.Time) (SweepAction, time.Time) {
+	if s.Unreadable != nil {
+		return ActionCheck, time.Time{}
+	}
 	if phase := s.Integration.Rotation.Phase; phase != PhaseIdle && phase != "" {
 		return s.nextActionDuringRotation(now)
 	}
@@ -169,7 +172,7 @@ func (s Snapshot) RotatesInPlace() bool {
 // scheduled only if the engine can set the password and has logged in as this user before.
 func (s Snapshot) NextRotation(now time.Time) time.Time {
 	r := s.Integration.Rotation
-	if !s.canRotateOnSchedule() || !s.Integration.Rotatable() || !s.HostAllowed || s.PasswordLoginsEnded() {
+	if !s.canRotateOnSchedule() || !s.Integration.Rotatable() || !s.HostAllowed || s.PasswordLoginsEnded() || s.Unreadable != nil {
 		return time.Time{}
 	}
 

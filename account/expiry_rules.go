@@ -105,7 +105,7 @@ func (s Snapshot) Expiry() time.Time {
 	return time.Time{}
 }
 
-// ExpiryTimeText returns Expiry for a message about a password that has not expired yet.
+// ExpiryTimeText returns Expiry for a message.
 func (s Snapshot) ExpiryTimeText() string {
 	_, byDirectory := s.PasswordSet()
 	return clock.Stamp(s.Expiry()) + OrEarlierSuffix(s.Integration.AgeAssumed && !byDirectory)

@@ -26,6 +26,9 @@ type Integration struct {
 	Client        *ClientSecretInfo // nil unless the integration requests tokens with a client secret
 	PasswordSetAt time.Time         // when the password was set in Oracle, as stated by an operator or assumed
 	AgeAssumed    bool              // nobody stated PasswordSetAt, so the password may be older
+	// Undated means that the age is assumed, and that nothing bounds it: no identity domain has shown it, and no earlier password worked.
+	Undated bool
+	Policy  string // the name of the policy
 	// Directory is the name of the user's directory, or empty. DirectoryID is the ID of the entry that has this name now.
 	Directory, DirectoryID string
 	DirectoryAllowlistErr  error // why the directory's settings no longer allow this integration or its user, or nil

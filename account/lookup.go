@@ -18,7 +18,7 @@ func (s Snapshot) AccountsToLookUp(since, now time.Time) []Snapshot {
 	if i.DirectoryKind != oracle.IdentityDomain || i.DirectoryAllowlistErr != nil || !s.HostAllowed || now.Before(i.PausedUntil) {
 		return nil
 	}
-	if _, due := s.NextSweepAction(now); reached(due, now) {
+	if _, due := s.NextSweepAction(now); reached(due, now) || s.Unreadable != nil {
 		return nil
 	}
 

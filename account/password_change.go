@@ -8,7 +8,7 @@ import "strings"
 // the integration is a pair, has a rotation schedule, or has been rotated before.
 func (s Snapshot) ApplicationsFollowRotations() bool {
 	r := s.Integration.Rotation
-	return !s.Integration.NoAutoRotate && (r.Pair || s.canRotateOnSchedule() || !r.LastRotatedAt.IsZero())
+	return !s.Integration.NoAutoRotate && (r.Pair || s.canRotateOnSchedule() || s.Frozen() || !r.LastRotatedAt.IsZero())
 }
 
 // SupportsChangePasswordCmd reports whether the agent's command change-password accepts the integration.

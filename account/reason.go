@@ -21,7 +21,7 @@ const (
 	StateLimited     State = "limited"     // the login works, but a selected module is forbidden, missing or returns an error
 	StateExpiring    State = "expiring"    // the login works, but the password is near or past its expiry, or the signer's certificate expires soon
 	StateOK          State = "ok"          // the login works, and every selected module responds
-	StateUnchecked   State = "unchecked"   // this password is not verified, or the results of checks cannot be stored
+	StateUnchecked   State = "unchecked"   // this password is not verified, the results of checks cannot be stored, or an entry cannot be read
 	StatePaused      State = "paused"      // an operator paused the checks until a date; critical states are still shown, except an unreachable pod
 )
 
@@ -58,6 +58,7 @@ const (
 	ReasonExpiring            Reason = "password_expiring"      // the password expires within expiry_warning
 	ReasonPastExpiry          Reason = "password_past_expiry"   // the password is past its expiry date, but still works
 	ReasonPastMaxAge          Reason = "password_past_max_age"  // the password is older than password_max_age, but the identity domain sets no expiry
+	ReasonExpiryUnknown       Reason = "expiry_unknown"         // the login works, but the password was stored without its date, and may expire any day
 	ReasonLoginRefusedPastAge Reason = "login_refused_past_age" // Oracle returns 401, and the password is older than password_max_age
 	ReasonLoginRefused        Reason = "login_refused"          // Oracle returns 401, for an unknown reason
 	ReasonModuleForbidden     Reason = "module_forbidden"       // a selected module returns 403
@@ -76,6 +77,7 @@ const (
 	ReasonBlockedByFirewall   Reason = "blocked_by_firewall"    // Oracle's firewall returns 403
 	ReasonRequestForbidden    Reason = "request_forbidden"      // the response is a 403 without Fusion's own error, which does not prove the login
 	ReasonStorageFailing      Reason = "storage_failing"        // Vault's storage refuses writes, so the engine can neither check nor rotate
+	ReasonStorageUnreadable   Reason = "storage_unreadable"     // Vault's storage cannot read the integration, or an entry that it needs
 	ReasonPaused              Reason = "paused"                 // an operator paused the checks until a date
 	ReasonDisabledInVault     Reason = "disabled_in_vault"      // an operator disabled the integration
 	ReasonLocked              Reason = "account_locked"         // the directory shows that the account is locked
@@ -140,6 +142,7 @@ var reasonRows = []reasonRow{
 	{ReasonExpiring, StateExpiring, SeverityWarning},
 	{ReasonPastExpiry, StateExpiring, SeverityCritical},
 	{ReasonPastMaxAge, StateExpiring, SeverityWarning},
+	{ReasonExpiryUnknown, StateOK, SeverityWarning},
 	{ReasonLoginRefusedPastAge, StateExpired, SeverityCritical},
 	{ReasonLoginRefused, StateRejected, SeverityCritical},
 	{ReasonModuleForbidden, StateLimited, SeverityWarning},
@@ -158,6 +161,7 @@ var reasonRows = []reasonRow{
 	{ReasonBlockedByFirewall, StateUnreachable, SeverityCritical},
 	{ReasonRequestForbidden, StateUnreachable, SeverityCritical},
 	{ReasonStorageFailing, StateUnchecked, SeverityWarning},
+	{ReasonStorageUnreadable, StateUnchecked, SeverityCritical},
 	{ReasonPaused, StatePaused, SeverityOK},
 	{ReasonDisabledInVault, StateDisabled, SeverityCritical},
 	{ReasonLocked, StateLocked, SeverityCritical},
@@ -213,6 +217,11 @@ func (r Reason) row() reasonRow {
 func (r Reason) ShownAs() (State, Severity) {
 	row := r.row()
 	return row.state, row.severity
+}
+
+// NeedsNoRepair reports whether r is ok, or only asks for the password's date.
+func (r Reason) NeedsNoRepair() bool {
+	return r.row().severity == SeverityOK || r == ReasonExpiryUnknown
 }
 
 // UnreachableReasonOf returns the reason for a request that got no usable answer.

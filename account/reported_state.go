@@ -106,6 +106,7 @@ func changesAt(s Snapshot, v Verdict, now time.Time) time.Time {
 		s.Integration.PausedUntil,
 		s.Ledger.InFlightUntil(now), // a login that a crash left pending starts to count as unanswered
 		s.Ledger.LockEnds(),
+		s.expiryUnknownFrom(),
 		s.ExpiryWarnFrom(),
 		s.Expiry(),
 		s.DirectoryPasswordExpiry.WarnFrom,

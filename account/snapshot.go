@@ -26,6 +26,8 @@ type Snapshot struct {
 
 	EntryValidationMessages []string // a sentence for each validation rule that the stored entry breaks, and for a command that repairs it
 	StorageFailing          bool     // the last attempt to write to storage, or to store this integration's results, failed
+	// Unreadable is an entry that the integration needs and storage cannot read, or nil. If it is set, the other fields may be wrong.
+	Unreadable              *UnreadableEntry
 	Usage                   Usage
 	DirectoryPasswordExpiry ExpiryTimes // the age of a fusion directory's own password
 	// PodPasswordLoginAt is when any integration last logged in to this pod by password.

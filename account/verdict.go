@@ -31,6 +31,10 @@ type Verdict struct {
 
 // Judge returns the verdict for an integration. Status, reports, events and the sweep all rely on it.
 func Judge(s Snapshot, now time.Time) Verdict {
+	if s.Unreadable != nil {
+		return verdictOf(ReasonStorageUnreadable, NoConfidence)
+	}
+
 	s = s.WithoutEndedLock(now)
 	a := assess(s, now)
 	v := a.verdictToShow(a.problem())
@@ -135,8 +139,8 @@ func (a passwordAndTokenVerdicts) warningsDespitePause() (l warningList) {
 func (a passwordAndTokenVerdicts) paused() bool { return a.now.Before(a.Integration.PausedUntil) }
 
 // verdictToShow returns problem if it is critical or a warning, and no pause hides it. Otherwise it returns the first of warningsDespitePause, or
-// else paused during a pause, or else problem after all. The warning of an expiry that a rotation will prevent also ranks last, because
-// nobody is notified of it.
+// else paused during a pause, or else expiry_unknown if nothing is wrong, or else problem after all. The warning of an expiry that a rotation
+// will prevent also ranks last, because nobody is notified of it.
 func (a passwordAndTokenVerdicts) verdictToShow(problem Verdict) Verdict {
 	if a.isCriticalDespitePause(problem, a.now) || (problem.warning() && !a.paused() && !a.rotationPreventsExpiry(problem)) {
 		return problem
@@ -147,6 +151,9 @@ func (a passwordAndTokenVerdicts) verdictToShow(problem Verdict) Verdict {
 
 	if a.paused() {
 		return verdictOf(ReasonPaused, problem.Confidence)
+	}
+	if warnings := a.unknownExpiryWarning(); len(warnings) > 0 && problem.Severity == SeverityOK {
+		return warnings[0]
 	}
 	return problem // the login works, or was never checked
 }
@@ -218,6 +225,8 @@ func tokenReason(s Snapshot, now time.Time) Reason {
 
 	// The cases of this switch are the critical reasons, in order of precedence.
 	switch {
+	case s.Unreadable != nil:
+		return ReasonStorageUnreadable
 	case s.Integration.Disabled:
 		return ReasonDisabledInVault
 	case s.Token.Signer.Disabled:

@@ -16,7 +16,7 @@ func (s Snapshot) OtherWarnings(shown Verdict, now time.Time) (others []Verdict)
 	a := assess(s, now)
 	all := a.warningsDespitePause()
 	if !a.paused() {
-		all = append(a.warnings(), all...)
+		all = slices.Concat(a.warnings(), all, a.unknownExpiryWarning())
 	}
 
 	named := []Reason{shown.Reason}

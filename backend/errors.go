@@ -49,6 +49,8 @@ func errorResponse(mount shell.Mount, err error) (*logical.Response, error) {
 		return nil, logical.ErrReadOnly
 	case store.StorageFailed(err):
 		return nil, logical.CodedError(http.StatusInternalServerError, err.Error()+": look for the cause in Vault's log, then send the request again")
+	case errors.Is(err, store.ErrNeedsUnreadable):
+		return nil, logical.CodedError(http.StatusInternalServerError, mount.Fill(err.Error()))
 	}
 
 	return nil, err

@@ -62,8 +62,16 @@ func (b *backend) checkNow(ctx context.Context, req request, check rotation.Chec
 	check.Actor = req.actor
 	by := check.Trigger.Initiator()
 
-	// A pair rotates its standby, so its current account can be checked during a rotation. A single account cannot.
 	before, found := b.cache.Snapshot(req.name)
+	if before.Unreadable != nil {
+		answer, err := b.statusOf(req)
+		if err == nil {
+			markCheckInconclusive(answer, "no check was made, because storage cannot read "+before.Unreadable.What)
+		}
+		return answer, err
+	}
+
+	// A pair rotates its standby, so its current account can be checked during a rotation. A single account cannot.
 	if found && before.Integration.Rotation.MayHaveChangedPassword() && before.Standby == nil {
 		return b.resumeRotation(ctx, req, by)
 	}

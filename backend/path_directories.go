@@ -152,7 +152,7 @@ func pathDirectoriesList(b *backend) *framework.Path {
 }
 
 func (b *backend) directoryList(_ context.Context, _ request) (*logical.Response, error) {
-	return logical.ListResponse(b.cache.DirectoryNames()), nil
+	return logical.ListResponse(b.cache.WithUnreadableNames(store.KindDirectory, b.cache.DirectoryNames())), nil
 }
 
 func (b *backend) directoryRead(_ context.Context, req request) (*logical.Response, error) {

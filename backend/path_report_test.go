@@ -34,7 +34,7 @@ func TestWorkingSignerResendsNoStatus(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		m.AddSigner(nil)
-		m.Patch("integrations/gl", map[string]any{"signer": "fin"})
+		m.Patch("integrations/gl", map[string]any{"signer": "fin", "password_set_time": "2026-11-30"})
 		m.Put("signers/fin/rotate", nil) // the next key is tested every hour
 		m.Read("token/gl")
 

@@ -136,6 +136,10 @@ func rotationRiskWarnings(s account.Snapshot) (warnings []string) {
 	if lacking := s.StandbyLacks(); len(lacking) > 0 {
 		warnings = append(warnings, "the last check of the account that becomes current showed that it "+wording.MissingAccessText(lacking))
 	}
+	if s.Frozen() {
+		warnings = append(warnings, "the policy "+s.Integration.Policy+" has frozen scheduled rotations, which does not stop a requested one: "+
+			"make sure that applications can take a new password now")
+	}
 	if s.Integration.NoAutoRotate {
 		warnings = append(warnings, "auto_rotate is false, so applications may keep a copy of the password, and lock the account with it "+
 			"after a rotation: give them the new one from `vault read MOUNT/creds/"+s.Integration.Name+"`")

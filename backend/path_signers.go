@@ -116,7 +116,7 @@ func pathSignersList(b *backend) *framework.Path {
 }
 
 func (b *backend) signerList(_ context.Context, _ request) (*logical.Response, error) {
-	return logical.ListResponse(b.cache.SignerNames()), nil
+	return logical.ListResponse(b.cache.WithUnreadableNames(store.KindSigner, b.cache.SignerNames())), nil
 }
 
 func (b *backend) signerWrite(ctx context.Context, req request) (*logical.Response, error) {

@@ -40,7 +40,7 @@ func pathStatusList(b *backend) *framework.Path {
 		"keys": {Type: framework.TypeStringSlice, Description: "The names."},
 		"key_info": {
 			Type:        framework.TypeMap,
-			Description: "For each name: state, severity, reason, held, username, server_url, password_expiry_time, next_check_time.",
+			Description: "For each name: state, severity, reason, held, username, server_url, password_expiry_time, password_expiry_unknown, next_check_time.",
 		},
 	})
 	return path
@@ -82,6 +82,9 @@ func (b *backend) statusList(_ context.Context, _ request) (*logical.Response, e
 		}
 		if !verdict.Expiry.IsZero() && !snapshot.Integration.NoPassword {
 			row["password_expiry_time"] = clock.Stamp(verdict.Expiry)
+		}
+		if snapshot.Unreadable == nil && snapshot.ExpiryUnknown(now) {
+			row["password_expiry_unknown"] = true
 		}
 		if next := nextCheck(snapshot, now); !next.IsZero() {
 			row["next_check_time"] = clock.Stamp(next)

@@ -98,6 +98,9 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 	}
 
 	token, err := b.engine.ReadToken(ctx, req.name, entry, minTTL)
+	if err != nil { // an unreadable signer or config would look like a missing signer or a forbidden host
+		err = cmp.Or(b.cache.CheckReadable(store.SignerRef(entry.Signer)), b.cache.CheckReadable(store.ConfigRef()), err)
+	}
 	// The integration or signer may have been disabled while ReadToken waited for the identity domain.
 	if err := cmp.Or(checkEntryAndSignerEnabled(b.cache, req.name), err); err != nil {
 		return nil, err

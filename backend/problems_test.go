@@ -10,6 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -197,6 +198,11 @@ func vaultProblems() []problem {
 		{"disabled", "switch", nil, func(s *account.Snapshot) { s.Integration.Disabled = true }},
 		{"paused", "pause", nil, accounttest.WithPause(30 * account.Day)},
 		{"storage fails", "storage", nil, func(s *account.Snapshot) { s.StorageFailing = true }},
+		{"policy damaged", "unreadable", nil, accounttest.WithDamagedPolicy},
+		{"undated", "date", func(s account.Snapshot) bool { return hasPassword(s) && !hasDomain(s) }, func(s *account.Snapshot) {
+			s.Integration.PasswordSetAt = clock.Earlier(s.Integration.PasswordSetAt, judged.Add(-2*account.Day))
+			accounttest.Undated(s)
+		}},
 		{"breaks a rule", "rules", nil, func(s *account.Snapshot) { s.EntryValidationMessages = []string{"A rule is broken."} }},
 		{"rotation unresolved", "rotation", hasBoth, rotationIn(account.PhaseUnresolved, 0)},
 		{"rotation unverified", "rotation", hasBoth, rotationIn(account.PhaseUnverified, 0)},

@@ -92,6 +92,9 @@ func (b *backend) serve(ctx context.Context, req *logical.Request, path *framewo
 		if err := b.cache.Load(ctx); err != nil {
 			return nil, err
 		}
+		if err := b.checkReadable(req); err != nil {
+			return nil, err
+		}
 	}
 	if err := b.checkStillExists(ctx, req); err != nil {
 		return nil, err
@@ -132,13 +135,11 @@ func (b *backend) parseFields(path *framework.Path, req *logical.Request) (field
 }
 
 // needsCache reports whether a request must wait until all of the mount's entries are loaded into the cache. Password reads work without
-// the full cache. So does deleting config, which is the way to repair damaged settings that make the loading fail.
+// the full cache.
 func needsCache(req *logical.Request) bool {
 	switch noun, _, _ := strings.Cut(req.Path, "/"); noun {
 	case nounCreds, nounConnector, "info":
 		return req.Operation == logical.ListOperation
-	case "config":
-		return req.Operation != logical.DeleteOperation
 	}
 	return true
 }

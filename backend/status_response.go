@@ -16,6 +16,10 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 	// StateAt supplies the start of the state and the sequence number of its event. Its verdict has no advice, so wording.Explain supplies
 	// the verdict.
 	reported, _ := account.StateAt(snapshot, now)
+	if snapshot.Unreadable != nil {
+		return unreadableStatus(snapshot, entry, reported.Seq, now)
+	}
+
 	data := accountStatus(snapshot, wording.Explain(snapshot, now), entry.PasswordSetSource, now)
 	data["event_seq"] = reported.Seq
 	data["credential_version"] = snapshot.Integration.CredentialVersion
@@ -67,6 +71,9 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 	}
 	if entry.NoAutoRotate {
 		data["auto_rotate"] = false
+	}
+	if snapshot.Frozen() {
+		data["disable_automated_rotation"] = true
 	}
 
 	data["audit_users"] = userFactsAnswer(store.UserFacts(entry, snapshot))
@@ -140,6 +147,9 @@ func accountStatus(snapshot account.Snapshot, verdict wording.ExplainedVerdict, 
 	if snapshot.Integration.NoPassword {
 		expiry = time.Time{} // without a password, verdict.Expiry is the expiry of the signer's certificate, shown under "token"
 		delete(data, "password_set_source")
+	}
+	if snapshot.ExpiryUnknown(now) {
+		data["password_expiry_unknown"] = true
 	}
 	if !expiry.IsZero() {
 		data["days_until_expiry"] = account.DaysUntil(expiry, now)

@@ -34,6 +34,10 @@ func (e *Engine) Check(ctx context.Context, req CheckRequest) (lockout.Decision,
 		return s
 	}
 
+	if err := e.cache.CheckNeedsReadable(req.Name); err != nil {
+		return lockout.Decision{}, err
+	}
+
 	planned := snapshot()
 	plan := planCheck(req, planned, clock.Now())
 	// This check may be the first login to one of the directory's pods. The directory then stores that pod as its own.

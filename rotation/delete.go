@@ -2,7 +2,6 @@ package rotation
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -11,7 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// DeleteDirectory deletes a directory, even if its entry cannot be decoded. The ledger of its user's failed logins is kept.
+// DeleteDirectory deletes a directory, even if its entry cannot be read. The ledger of its user's failed logins is kept.
 func (w *Writer) DeleteDirectory(ctx context.Context, name string, force bool) error {
 	if err := w.cache.Load(ctx); err != nil {
 		return err
@@ -23,6 +22,10 @@ func (w *Writer) DeleteDirectory(ctx context.Context, name string, force bool) e
 		}
 
 		cached, found := w.cache.Directory(name)
+		force = force || w.cache.IsDamaged(store.DirectoryRef(name))
+		if w.cache.CheckReadable(store.DirectoryRef(name)) != nil && !force {
+			return errMayBeReadableAgain(store.DirectoryRef(name))
+		}
 		if cached.Entry.Rotation.Phase() != account.PhaseIdle && !force {
 			return usererror.New(usererror.RotationOpen,
 				"a rotation of the directory's own password is not finished: for the next step, run `vault read MOUNT/directories/%s`; "+
@@ -44,7 +47,7 @@ func (w *Writer) DeleteDirectory(ctx context.Context, name string, force bool) e
 	})
 }
 
-// DeleteIntegration deletes an integration, even if its entry cannot be decoded. The ledger of its user's failed logins is kept, because
+// DeleteIntegration deletes an integration, even if its entry cannot be read. The ledger of its user's failed logins is kept, because
 // Oracle still counts those logins towards a lockout.
 func (w *Writer) DeleteIntegration(ctx context.Context, name string, force bool) error {
 	if err := w.cache.Load(ctx); err != nil {
@@ -52,7 +55,14 @@ func (w *Writer) DeleteIntegration(ctx context.Context, name string, force bool)
 	}
 
 	return w.store.Update(ctx, store.IntegrationRef(name), func(tx *store.EntryWriter) error {
-		entry, found := w.cache.EntryOf(name)
+		cached, found := w.cache.Integration(name)
+		entry := cached.Entry
+		force = force || w.cache.IsDamaged(store.IntegrationRef(name))
+
+		// A name without check results has never been an integration. It is a file that an interrupted write has left in storage.
+		if w.cache.CheckReadable(store.IntegrationRef(name)) != nil && cached.Record.Subject.IntegrationID != "" && !force {
+			return errMayBeReadableAgain(store.IntegrationRef(name))
+		}
 		if phase := entry.Rotation.Phase(); found && phase != account.PhaseIdle && !force {
 			return usererror.New(usererror.RotationOpen, "a rotation is not finished (rotation_phase %s): "+
 				"for the next step, run `vault read MOUNT/status/%s`; "+
@@ -83,6 +93,12 @@ func errHoldsGeneratedPassword(ref store.Reference, entry store.Entry) error {
 		ref.Noun(), oracle.Host(entry.Endpoint().URL), ref.Path())
 }
 
+// errMayBeReadableAgain returns the error for a deletion that lacks force, while it is not known whether the entry is damaged.
+func errMayBeReadableAgain(ref store.Reference) error {
+	return usererror.New(usererror.PasswordNeeded, "nothing was deleted, because storage may read this %s again, and it may hold the only copy "+
+		"of a password: wait ten minutes, or run `vault delete MOUNT/%s force=true`", ref.Noun(), ref.Path())
+}
+
 // deleteUnusedLedger deletes an account's login ledger if no entry uses the account and the ledger lists no failed logins.
 func (w *Writer) deleteUnusedLedger(ctx context.Context, user account.ID, name string) {
 	if w.cache.UsesAccount(user) {
@@ -92,11 +108,7 @@ func (w *Writer) deleteUnusedLedger(ctx context.Context, user account.ID, name s
 	brief, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
 
-	err := w.verifier.DeleteLedgerIfEmpty(brief, user)
-	if errors.Is(err, store.ErrDamaged) {
-		err = w.store.DeleteLedger(brief, user)
-	}
-	if err != nil {
+	if err := w.verifier.DeleteLedgerIfEmpty(brief, user); err != nil {
 		w.vault.Logger().Info("failed to clean up a deleted entry's failed logins", "name", name, "user", string(user), "error", err)
 	}
 }

@@ -171,8 +171,8 @@ func TestCorruptDirectoryCanBeDeleted(t *testing.T) {
 		t.Errorf("with a corrupt health entry the other one reads %v", got)
 	}
 
-	m.Refused(404, logical.ReadOperation, "directories/bad", nil)
-	if text := m.Refused(500, logical.UpdateOperation, "directories/bad", m.FusionFields(nil)); !strings.Contains(text, "delete the name") {
+	m.Refused(500, logical.ReadOperation, "directories/bad", nil)
+	if text := m.Refused(500, logical.UpdateOperation, "directories/bad", m.FusionFields(nil)); !strings.Contains(text, "delete it") {
 		t.Errorf("a write says %q", text)
 	}
 

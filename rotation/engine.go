@@ -141,6 +141,7 @@ func (e *Engine) Start(ctx context.Context, _ *logical.InitializationRequest) er
 			}
 		})
 		loops.Go(func() { e.store.RereadFailedWritesLoop(running) })
+		loops.Go(func() { e.store.RereadUnreadableLoop(running) })
 		loops.Go(func() { e.store.RunStorageProbeLoop(running) })
 		loops.Go(func() { e.runAuditPruneLoop(running) })
 		loops.Go(func() { e.watchDomains(running) })

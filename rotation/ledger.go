@@ -82,6 +82,10 @@ func (v *Verifier) RecordUnverifiedPassword(ctx context.Context, user account.ID
 
 // RecordCountReset records an operator's statement that Oracle has reset a user's count of failed logins.
 func (v *Verifier) RecordCountReset(ctx context.Context, user account.ID, policy account.Policy) error {
+	if err := v.store.DeleteLedgerIfDamaged(ctx, user); err != nil {
+		return err
+	}
+
 	return v.lockAndUpdateLedger(ctx, user, func(l lockout.Ledger) lockout.Ledger {
 		v.mu.Lock()
 		defer v.mu.Unlock()

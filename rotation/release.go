@@ -96,12 +96,15 @@ func (d *releaseDecisions) recordSkipped(owner account.PasswordOwner) {
 	d.skipped = append(d.skipped, owner)
 }
 
-// recordDecision records the guard's decision for one of the owner's accounts, and returns err. ErrRunning is recorded as a denial and not
+// recordDecision records the guard's decision for one of the owner's accounts, and returns err. An error that is a denial is recorded and not
 // returned. For a pair, a denial of one account is not overwritten by the decision for the other.
 func (d *releaseDecisions) recordDecision(owner account.PasswordOwner, decision lockout.Decision, err error) error {
-	if errors.Is(err, ErrRunning) {
+	switch {
+	case errors.Is(err, ErrRunning):
 		decision = lockout.Decision{Denial: lockout.DenyRotationUnderWay}
-	} else if err != nil {
+	case errors.Is(err, store.ErrNeedsUnreadable): // a damaged ledger counts as four failed logins
+		decision = lockout.Decision{Denial: lockout.DenyRefusedInARow}
+	case err != nil:
 		return err
 	}
 
@@ -172,9 +175,14 @@ func (e *Engine) heldAccountsOf(names []string) (accounts []account.Snapshot) {
 	return accounts
 }
 
-// heldAccounts returns the integration's accounts whose logins are on hold. It returns nil for a paused integration.
+// heldAccounts returns the integration's accounts whose logins are on hold. It returns nil for a paused integration, and for one that
+// needs an unreadable entry other than its ledger.
 func (e *Engine) heldAccounts(name string) (held []account.Snapshot) {
 	s, _ := e.cache.Snapshot(name)
+	if s.Unreadable != nil && (s.Unreadable.LedgerOwner.Kind != account.OwnerIntegration || !s.Unreadable.Damaged) {
+		return nil
+	}
+
 	for _, one := range []*account.Snapshot{&s, s.Standby} {
 		if now := clock.Now(); one != nil && !now.Before(s.Integration.PausedUntil) && one.CanBeReleased(now) {
 			held = append(held, *one)

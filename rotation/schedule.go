@@ -52,6 +52,8 @@ func (e *Engine) RunJob(ctx context.Context, name string, permit sweep.Permit) s
 	now := clock.Now()
 	var err error
 	switch action, due := snapshot.NextSweepAction(now); {
+	case snapshot.Unreadable != nil:
+		result.Reason = string(account.ReasonStorageUnreadable)
 	case !isDue(due, now):
 		err = e.saveReportedState(ctx, name, now)
 	case action == account.ActionRotate:
@@ -111,8 +113,8 @@ func (e *Engine) TimesOf(name string, now time.Time) (sweep.JobSchedule, bool) {
 	}
 
 	snapshot, found := e.cache.Snapshot(name)
-	if !found {
-		return sweep.JobSchedule{}, false
+	if !found || snapshot.Unreadable != nil { // nothing is stored for it either, because its check results may be what cannot be read
+		return sweep.JobSchedule{}, found
 	}
 
 	// Wake the job when time alone changes the state, as at an expiry. Wake it at once if a state change, or the fact that the password was
@@ -171,7 +173,7 @@ func (e *Engine) withState(result sweep.Result) sweep.Result {
 	}
 
 	result.Reason = string(verdict.Reason)
-	if r := after.EffectiveRecord(); r.InconclusiveCheckCount > 0 && r.FailureReason != "" && verdict.Severity == account.SeverityOK {
+	if r := after.EffectiveRecord(); r.InconclusiveCheckCount > 0 && r.FailureReason != "" && verdict.Reason.NeedsNoRepair() {
 		result.Reason = string(r.FailureReason) // the state is from an earlier check
 	}
 	return result
@@ -341,7 +343,7 @@ func PreviewSweepAction(s account.Snapshot, now time.Time) (result sweep.Result,
 	}
 
 	runsNow := isDue(runsAt, now)
-	if !runsNow && !isDue(scheduledAt, now) {
+	if s.Unreadable != nil || (!runsNow && !isDue(scheduledAt, now)) {
 		return sweep.Result{}, false
 	}
 

@@ -187,37 +187,6 @@ func damagedCanBeDeleted(m *mounttest.Mount, k kind) {
 	}
 }
 
-func TestDamagedSettingsCanBeDeleted(t *testing.T) {
-	t.Parallel()
-	m := mounttest.NewMount(t)
-	m.Put("policies/own", nil)
-
-	for _, name := range []string{"own", "default"} {
-		m.Write(fields{"policy": name})
-		m.PutEntry("policy/"+name, "damaged")
-		m.Restart()
-		m.Read("creds/gl")
-		wantWarning(t, m.Ok(read, "status/gl", nil), "policies/"+name)
-		m.Delete("policies/" + name)
-	}
-
-	if warnings := m.Ok(read, "status/gl", nil).Warnings; len(warnings) > 0 {
-		t.Errorf("after the repair: %v", warnings)
-	}
-
-	for key := range m.Stored() {
-		if strings.HasPrefix(key, "ledger/") {
-			damagedCanBeDeleted(m, kind{path: "integrations/gl", key: key})
-		}
-	}
-
-	m.Write()
-	m.PutEntry("config", "damaged")
-	m.Restart()
-	m.Delete("config")
-	m.Read("status/gl")
-}
-
 func TestSweepRemainingIncludesWorkBeyondLimit(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

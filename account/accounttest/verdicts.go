@@ -29,6 +29,18 @@ func Verdicts() map[string]VerdictCase {
 	return all
 }
 
+// Undated makes the password one that was stored without its date.
+func Undated(s *account.Snapshot) {
+	s.Integration.Undated = true
+	s.Integration.AgeAssumed = true
+	s.Integration.CredentialStoredAt = s.Integration.PasswordSetAt
+}
+
+// WithDamagedPolicy makes the integration's policy unreadable.
+func WithDamagedPolicy(s *account.Snapshot) {
+	s.Unreadable = &account.UnreadableEntry{What: "the policy default", Path: "policies/default", Since: Start, Damaged: true}
+}
+
 var verdicts = map[string]VerdictCase{
 	"logs in and every module has rows": {nil, account.Day, "ok", "ok", "logged_in", "confirmed"},
 	"one module without a row is still ok": {
@@ -48,6 +60,11 @@ var verdicts = map[string]VerdictCase{
 	"a record of a deleted integration of the same name says nothing": {
 		[]Change{func(s *account.Snapshot) { s.Record.Subject.IntegrationID = "other" }}, account.Day, "unchecked", "unknown", "never_checked", "none",
 	},
+	"undated for less than a day":         {[]Change{Undated}, account.Day - 1, "ok", "ok", "logged_in", "confirmed"},
+	"undated for a day":                   {[]Change{Undated}, account.Day, "ok", "warning", "expiry_unknown", "inferred"},
+	"undated, and near the latest expiry": {[]Change{Undated}, 76 * account.Day, "expiring", "warning", "password_expiring", "inferred"},
+	"undated, and never verified":         {[]Change{Undated, WithLogin(account.LoginNever)}, account.Day, "unchecked", "unknown", "never_checked", "none"},
+	"its policy is damaged":               {[]Change{WithDamagedPolicy}, account.Day, "unchecked", "critical", "storage_unreadable", "none"},
 	"the last instant before the warning": {nil, 76*account.Day - 1, "ok", "ok", "logged_in", "confirmed"},
 	"the first instant of the warning":    {nil, 76 * account.Day, "expiring", "warning", "password_expiring", "inferred"},
 	"the last instant before the date":    {nil, 90*account.Day - 1, "expiring", "warning", "password_expiring", "inferred"},

@@ -15,7 +15,7 @@ import (
 
 var (
 	inBackticks = regexp.MustCompile("`([^`]*)`")
-	wholeLine   = regexp.MustCompile(`^(\(printf .* \| )?vault (read|write|write -f|patch) erp/\S+( \w+=\S+)*\)?$`)
+	wholeLine   = regexp.MustCompile(`^(\(printf .* \| )?vault (read|write|write -f|patch|delete) erp/\S+( \w+=\S+)*\)?$`)
 	effect      = regexp.MustCompile(`^(Applications |It is not known whether applications |The last check had no result)`)
 )
 
@@ -40,7 +40,7 @@ func checkAdvice(t *testing.T, v wording.ExplainedVerdict) {
 		t.Errorf("%s: the action cannot be pasted: %q", v.Reason, v.RepairCommand)
 	}
 	for _, command := range inBackticks.FindAllStringSubmatch(strings.Join(v.Warnings, " "), -1) {
-		if !wholeLine.MatchString(command[1]) {
+		if !wholeLine.MatchString(command[1]) && command[1] != changePassword {
 			t.Errorf("%s: a warning has an incomplete command: %q", v.Reason, command[1])
 		}
 	}

@@ -29,6 +29,9 @@ func Explain(s account.Snapshot, now time.Time) ExplainedVerdict {
 func ExplainToken(s account.Snapshot, now time.Time) ExplainedVerdict {
 	v := account.TokenVerdict(s, now)
 	t := inputFor(s, v, now)
+	if v.Reason == account.ReasonStorageUnreadable {
+		return ExplainedVerdict{v, t.unreadable().advice()}
+	}
 	effect := cmp.Or(inconclusiveCheckText(t.Snapshot, t.record, v), t.impactText())
 	return ExplainedVerdict{v, t.diagnoseReason().withEffect(effect).advice()}
 }
@@ -67,6 +70,10 @@ func (t messageInput) diagnoseWithSafeRepair() diagnosis {
 // diagnose returns the complete diagnosis of an integration: the repair for the verdict's reason, the effect on applications, and notes
 // about other problems.
 func (t messageInput) diagnose() diagnosis {
+	if t.verdict.Reason == account.ReasonStorageUnreadable {
+		return t.unreadable()
+	}
+
 	d := t.withStaleStatusCaveats(t.diagnoseWithSafeRepair().withEffect(t.impactText()))
 	d.otherWarnings = t.otherWarnings()
 	return t.withDirectoryProblemNote(d.note(t.standbyExpiryNote(), t.migrationNoteIfTokensWork())).
@@ -185,7 +192,7 @@ func (t messageInput) neverChecked() diagnosis {
 		return t.tokenNeverChecked()
 	}
 	if t.PasswordExpired(t.now) {
-		expired := because("This password has not been verified yet, and by its age it expired on " + clock.Stamp(t.Expiry()) + ".")
+		expired := because("This password has not been verified yet, and by its age it expired on " + t.ExpiryTimeText() + ".")
 		return t.withExpiredPasswordRepair(expired).note(wrongDateNote)
 	}
 
@@ -250,7 +257,7 @@ const otherRefusalCausesNote = "A sign-on policy that asks for a second factor (
 
 // refusedPastAge returns the diagnosis for a 401 to a password that is older than its maximum age.
 func (t messageInput) refusedPastAge() diagnosis {
-	d := because(t.loginRejectedClause() + ", and by its age the password expired on " + clock.Stamp(t.Expiry()) + ".")
+	d := because(t.loginRejectedClause() + ", and by its age the password expired on " + t.ExpiryTimeText() + ".")
 	return t.withExpiredPasswordRepair(d).note(t.tryKnownPasswordsNote(true))
 }
 

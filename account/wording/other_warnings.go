@@ -41,6 +41,8 @@ func (t messageInput) shortWarningText() string {
 		return "The password expires soon"
 	case account.ReasonPastMaxAge:
 		return "The password is past its maximum age"
+	case account.ReasonExpiryUnknown:
+		return "The password's date is missing"
 	case account.ReasonRotationStopped:
 		return "The scheduled rotation has failed"
 	case account.ReasonStandbyTrouble:

@@ -304,20 +304,26 @@ func (t messageInput) tryKnownPasswordsNote(withStored bool) string {
 }
 
 func (t messageInput) expiring() diagnosis {
-	return t.withExpiringPasswordRepair(because(passwordExpiryText(t.Integration.Username, t.ExpiryTimeText(), t.ExpiryAndLockRules().MaxAgeUnenforced)))
+	cause := passwordExpiryText(t.Integration.Username, t.ExpiryTimeText(), t.ExpiryAndLockRules().MaxAgeUnenforced, t.Frozen())
+	return t.withExpiringPasswordRepair(because(cause))
 }
 
-// passwordExpiryText returns the sentence about a password that expires, or that only reaches the policy's maximum age.
-func passwordExpiryText(user, expiry string, onlyMaxAge bool) string {
+// passwordExpiryText returns the sentence about a password that expires, or that only reaches the policy's maximum age. A second one names
+// a freeze.
+func passwordExpiryText(user, expiry string, onlyMaxAge, frozen bool) string {
+	text := fmt.Sprintf("The password of %s expires on %s.", user, expiry)
 	if onlyMaxAge {
-		return fmt.Sprintf("Oracle does not expire the password of %s, but it reaches password_max_age on %s.", user, expiry)
+		text = fmt.Sprintf("Oracle does not expire the password of %s, but it reaches password_max_age on %s.", user, expiry)
 	}
-	return fmt.Sprintf("The password of %s expires on %s.", user, expiry)
+	if frozen {
+		text += " " + FreezeCause
+	}
+	return text
 }
 
 func (t messageInput) pastExpiry() diagnosis {
 	d := because(fmt.Sprintf("By its age, the password of %s expired on %s, and Oracle may reject it any day.",
-		t.Integration.Username, clock.Stamp(t.Expiry())))
+		t.Integration.Username, t.ExpiryTimeText()))
 	return t.withExpiredPasswordRepair(d).note(wrongDateNote)
 }
 
@@ -326,7 +332,7 @@ const wrongDateNote = "If the date is wrong, correct password_set_time or the po
 // pastMaxAge returns the diagnosis for a password that is older than the policy allows, although Oracle does not expire it.
 func (t messageInput) pastMaxAge() diagnosis {
 	d := because(fmt.Sprintf("Oracle does not expire the password of %s, but it passed password_max_age on %s.",
-		t.Integration.Username, clock.Stamp(t.Expiry())))
+		t.Integration.Username, t.ExpiryTimeText()))
 	return t.withExpiringPasswordRepair(d).note("To accept older passwords, raise password_max_age, or set it to 0.")
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -23,6 +24,8 @@ func ScheduleWarning(s account.Snapshot, now time.Time) string {
 	case s.Integration.NoAutoRotate && hasMethod:
 		return "no schedule rotates this password: when all applications read it from Vault, run `" +
 			s.Mount.Patch(targetOf(s).entryPath, "auto_rotate=true") + "`"
+	case s.Frozen():
+		return FreezeWarning(s.Mount, s.Integration.Policy)
 	case p.RotationScheduleKey() == "": // The policy has no schedule, or it is disabled.
 		return ""
 	case !hasMethod:
@@ -36,6 +39,15 @@ func ScheduleWarning(s account.Snapshot, now time.Time) string {
 	}
 	return rareRotationsWarning(s, now)
 }
+
+// FreezeWarning returns the warning for a password whose scheduled rotations the named policy holds back.
+func FreezeWarning(mount shell.Mount, policy string) string {
+	return "the policy " + policy + " has frozen scheduled rotations: to end the freeze, run `" +
+		mount.Patch("policies/"+policy, "disable_automated_rotation=false") + "`"
+}
+
+// FreezeCause is the sentence with which a reminder of an expiry names a freeze.
+const FreezeCause = "A freeze (disable_automated_rotation) holds its rotation back."
 
 // rareRotationsWarning returns a warning if a password expires between two scheduled rotations, or "".
 func rareRotationsWarning(s account.Snapshot, now time.Time) string {

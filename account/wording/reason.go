@@ -102,6 +102,8 @@ func (t messageInput) diagnoseAccountReason() diagnosis {
 		return t.neverChecked()
 	case account.ReasonExpiring:
 		return t.expiring()
+	case account.ReasonExpiryUnknown:
+		return t.expiryUnknown()
 	case account.ReasonPastExpiry:
 		return t.pastExpiry()
 	case account.ReasonPastMaxAge:
@@ -157,6 +159,8 @@ func (t messageInput) diagnosePodOrEngineReason() diagnosis {
 	case account.ReasonStorageFailing:
 		return because(storageCause).do("Look for the cause in Vault's log.", action{}).
 			note("If the storage has been read-only since a reload of the plugin, restart Vault, or let the active node step down.")
+	case account.ReasonStorageUnreadable:
+		return t.unreadable()
 	case account.ReasonPaused:
 		return because(t.pauseText()).do("Checks resume then, or when you end the pause.", t.target().patch("paused_until=null"))
 	case account.ReasonUnresolved:

@@ -19,6 +19,7 @@ type ReminderFacts struct {
 	StatusOKUntil       time.Time // when the status begins to warn; zero if it has a problem already
 	ExpiresByPolicyOnly bool      // Expiry is only the policy's maximum age; Oracle does not expire the password
 	AgeAssumed          bool      // the password's age is not known, so it may expire before Expiry
+	Frozen              bool      // a freeze holds the scheduled rotation back
 	LoginWorks          bool
 
 	CanRotate                   bool
@@ -29,12 +30,12 @@ type ReminderFacts struct {
 	OmitChangePasswordCommand bool
 }
 
-// ExpiryText returns the sentence about the expiry, or "" if there is none.
+// ExpiryText returns the sentences about the expiry, or "" if there is none.
 func (r ReminderFacts) ExpiryText() string {
 	if r.Expiry.IsZero() {
 		return ""
 	}
-	return passwordExpiryText(r.Username, clock.Stamp(r.Expiry)+account.OrEarlierSuffix(r.AgeAssumed), r.ExpiresByPolicyOnly)
+	return passwordExpiryText(r.Username, clock.Stamp(r.Expiry)+account.OrEarlierSuffix(r.AgeAssumed), r.ExpiresByPolicyOnly, r.Frozen)
 }
 
 // Advice returns the advice that the status will give for the expiry.

@@ -73,7 +73,7 @@ func (c *passwordChange) showFinalResult() int {
 	}
 	c.person.ShowHeading("Applications get " + served + ".")
 
-	if !c.verified || !s.OK() {
+	if !c.verified || !s.NeedsNoRepair() {
 		return output.ExitWarning
 	}
 	return output.ExitOK

@@ -23,9 +23,10 @@ func (s Status) PastUnenforcedExpiry(now time.Time) bool {
 	return s.ExpiresByPolicyOnly() && s.PastExpiry(now)
 }
 
-// ExpiryFromAssumedAge reports whether Expiry lies ahead, and rests on the assumption that the password was new when it was stored.
+// ExpiryFromAssumedAge reports whether Expiry rests on the assumption that the password was new when it was stored. Once Expiry has passed,
+// that matters only if the expiry is unknown.
 func (s Status) ExpiryFromAssumedAge(now time.Time) bool {
-	return s.PasswordSetSource == account.DateAssumed && s.Expiry != nil && s.Expiry.After(now)
+	return s.PasswordSetSource == account.DateAssumed && s.Expiry != nil && (s.Expiry.After(now) || s.ExpiryUnknown)
 }
 
 // A PasswordFaultBeforeExpiry is the reason why a password does not last until its expiry date.
@@ -81,8 +82,9 @@ func (s Status) ReminderFacts(now time.Time) wording.ReminderFacts {
 		Username:                    s.Username,
 		ExpiresByPolicyOnly:         s.ExpiresByPolicyOnly(),
 		AgeAssumed:                  s.ExpiryFromAssumedAge(now),
+		Frozen:                      s.Frozen,
 		LoginWorks:                  s.State.LoginWorks() && s.InconclusiveCheckCount == 0,
-		CanRotate:                   s.Directory != "" || s.NextRotation != nil,
+		CanRotate:                   s.Directory != "" || s.NextRotation != nil || s.Frozen,
 		ApplicationsFollowRotations: s.ApplicationsFollowRotations(),
 		PasswordUnused:              s.PasswordUnused,
 		Retirable:                   s.Retirement == account.RetirementAdvised,

@@ -20,10 +20,10 @@ func (s Status) ExpiryUrgent(now time.Time) bool {
 }
 
 // NeedsReminder reports whether people should hear of the password's expiry. They need not if the password is already out of use or,
-// until its last day, if a rotation will replace it.
+// until its last day, if a rotation will replace it. During a freeze they hear of it later.
 func (s Status) NeedsReminder(now time.Time) bool {
 	prevented := s.RotatesInTime(now) && !endsWithin(s.Expiry, 1, now)
-	return !prevented && !s.PasswordEndedBeforeExpiry(now)
+	return !prevented && !s.FreezeDefersReminder(now) && !s.PasswordEndedBeforeExpiry(now)
 }
 
 // ExpiryUrgent reports whether the directory's own password expires within UrgentDays.

@@ -32,16 +32,18 @@ type Status struct {
 	Owner       string       `json:"owner"`
 	Description string       `json:"description"`
 	Directory   string       `json:"directory"`
-	Disabled    bool         `json:"disabled"`     // disabled in Vault, as opposed to in Oracle
-	PausedUntil *time.Time   `json:"paused_until"` // the end of a pause of the checks, or nil
-	AutoRotate  *bool        `json:"auto_rotate"`  // false if scheduled rotation is turned off; nil means true
-	RolesChange *RolesChange `json:"roles_change"` // the last change in the past 35 days, or nil
+	Disabled    bool         `json:"disabled"`                   // disabled in Vault, as opposed to in Oracle
+	PausedUntil *time.Time   `json:"paused_until"`               // the end of a pause of the checks, or nil
+	AutoRotate  *bool        `json:"auto_rotate"`                // false if scheduled rotation is turned off; nil means true
+	Frozen      bool         `json:"disable_automated_rotation"` // a freeze holds the scheduled rotation back
+	RolesChange *RolesChange `json:"roles_change"`               // the last change in the past 35 days, or nil
 
 	Rules             PasswordRules `json:"rules"`
 	Expiry            *time.Time    `json:"password_expiry_time"`
 	PasswordSet       *time.Time    `json:"password_set_time"`
 	PasswordSetSource string        `json:"password_set_source"`
 	ExpiryDays        *int          `json:"days_until_expiry"`
+	ExpiryUnknown     bool          `json:"password_expiry_unknown"` // the password can expire on any day until Expiry
 	LastCheck         *time.Time    `json:"last_check_time"`
 	LastSuccess       *time.Time    `json:"last_success_time"`
 	NextCheck         *time.Time    `json:"next_check_time"`
@@ -106,6 +108,12 @@ type Status struct {
 // OK reports whether the severity is ok.
 func (s Status) OK() bool { return s.Severity == account.SeverityOK }
 
+// NeedsNoRepair reports whether the severity is ok, or the only warning asks for the password's date.
+func (s Status) NeedsNoRepair() bool { return s.OK() || s.Reason == account.ReasonExpiryUnknown }
+
+// Unreadable reports whether storage cannot read the integration or an entry that it needs. Such a status lacks most fields.
+func (s Status) Unreadable() bool { return s.Reason == account.ReasonStorageUnreadable }
+
 // Critical reports whether the severity is critical.
 func (s Status) Critical() bool { return s.Severity == account.SeverityCritical }
 
@@ -134,7 +142,7 @@ func (s Status) RotationInProgress() bool {
 // ApplicationsFollowRotations reports whether applications are known to pick up a rotated password. They are if rotation is not turned off,
 // and the integration is a pair, has a scheduled rotation or was rotated before.
 func (s Status) ApplicationsFollowRotations() bool {
-	return !s.RotationOff() && (s.Standby != nil || s.NextRotation != nil || s.LastRotation != nil)
+	return !s.RotationOff() && (s.Standby != nil || s.NextRotation != nil || s.Frozen || s.LastRotation != nil)
 }
 
 // IsPausedAt reports whether the integration's checks are paused at the given time, whatever its state.

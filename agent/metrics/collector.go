@@ -186,6 +186,9 @@ func (s scrape) emitIntegration(mount, name string, status estate.Status) {
 
 	s.emitTimestamp(s.descs.expiry, status.Expiry, mount, name)
 	s.emitTimestamp(s.descs.secretExpiry, status.SecretExpiry, mount, name)
+	if status.ExpiryUnknown {
+		s.emitGauge(s.descs.expiryUnknown, 1, mount, name)
+	}
 	if status.ExpiresByPolicyOnly() {
 		s.emitGauge(s.descs.maxAgeUnenforced, 1, mount, name)
 	}

@@ -18,7 +18,7 @@ func newFamily(name, help string, labels ...string) *family {
 type descs struct {
 	state, reason, expiry, lastCheck, lastSuccess, nextCheck, lastRotation, rotationDue, held, moduleAccessible, directoryState *family
 
-	severity, signerSeverity, maxAgeUnenforced, rotationFailed, plannedChangeSince, directoryExpiring, directoryExpiry *family
+	severity, signerSeverity, expiryUnknown, maxAgeUnenforced, rotationFailed, plannedChangeSince, directoryExpiring, directoryExpiry *family
 
 	integrationsByAccess, passwordLoginDeadline, passwordRead, needsPassword, signerState, certificateExpiry, certificateWarnFrom, secretExpiry *family
 
@@ -34,7 +34,9 @@ func newDescs() descs {
 		severity: newFamily("credential_severity",
 			"1 for the severity that the engine reports for the integration. Other severities have no series.", "mount", "name", "severity"),
 		expiry: newFamily("credential_password_expiry_timestamp_seconds",
-			"Last known expiry time of the stored password. No series if it never expires or the time is unknown.", "mount", "name"),
+			"Latest possible expiry time of the stored password. No series if it never expires or its entry cannot be read.", "mount", "name"),
+		expiryUnknown: newFamily("credential_password_expiry_unknown",
+			"1 if the password has had no date for a day, so that it can expire on any day until its expiry time. No series otherwise.", "mount", "name"),
 		maxAgeUnenforced: newFamily("credential_max_age_unenforced",
 			"1 if the identity domain sets no expiry, so the password keeps working after its expiry time. No series otherwise.", "mount", "name"),
 		lastCheck: newFamily("credential_last_check_timestamp_seconds",
@@ -104,7 +106,7 @@ func newDescs() descs {
 func (d descs) all() []*family {
 	return []*family{
 		d.state, d.reason, d.expiry, d.lastCheck, d.lastSuccess, d.nextCheck, d.lastRotation, d.rotationDue, d.held, d.moduleAccessible, d.directoryState,
-		d.severity, d.signerSeverity, d.maxAgeUnenforced, d.rotationFailed, d.plannedChangeSince, d.directoryExpiring, d.directoryExpiry,
+		d.severity, d.signerSeverity, d.expiryUnknown, d.maxAgeUnenforced, d.rotationFailed, d.plannedChangeSince, d.directoryExpiring, d.directoryExpiry,
 		d.integrationsByAccess, d.passwordLoginDeadline, d.passwordRead, d.needsPassword,
 		d.signerState, d.certificateExpiry, d.certificateWarnFrom, d.secretExpiry,
 		d.sweepLag, d.sourceUp, d.notifications, d.notificationsPending, d.notificationsPendingSince,

@@ -1,7 +1,6 @@
 package notify
 
 import (
-	"slices"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -10,11 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// This file announces a mount's password_end_date. The incident lists the integrations that still need a password. Unlike for an outage, a
-// change of that list causes no message.
-
-// deadlineReminderInterval is the least time between two warnings of the deadline. Five of them fit into estate.DeadlineWarningPeriod.
-const deadlineReminderInterval = 14 * account.Day
+// This file announces a mount's password_end_date, with a list of the integrations that still need a password.
 
 // unusedPasswordCaveat is appended to the message that no integration needs a password any more. It says what Vault cannot see.
 const unusedPasswordCaveat = " A password that is still stored counts as unused, because applications read tokens instead. " +
@@ -40,15 +35,7 @@ func (f *Findings) addDeadline(mount estate.Mount, now time.Time) {
 	var members []Member
 	for _, s := range mount.Statuses {
 		if s.AppsMayNeedPassword() {
-			members = append(members, Member{
-				IncidentKey: keyOf("integration", s.Mount, s.Name),
-				GroupMember: receiver.GroupMember{
-					Name:            s.Name,
-					State:           string(s.State),
-					Reason:          string(s.Reason),
-					IntegrationInfo: integrationInfoOf(s),
-				},
-			})
+			members = append(members, listMemberOf(s))
 		}
 	}
 	if len(members) == 0 {
@@ -67,26 +54,7 @@ func (f *Findings) addDeadline(mount estate.Mount, now time.Time) {
 			"Then remove the passwords. " +
 			"An administrator can change or clear password_end_date in the mount's config.",
 	}
-	f.Incidents = append(f.Incidents, incident.withDeadlineMembers(members))
-}
-
-// withDeadlineMembers returns the deadline incident i with these members. Its About has only their common owner and no user name, so that
-// the e-mail subject stays the same when the members change.
-func (i Incident) withDeadlineMembers(members []Member) Incident {
-	i.Members = members
-	i.About = receiver.IntegrationInfo{Owner: sharedIntegrationInfo(members).Owner}
-	return i
-}
-
-// narrowDeadlines leaves in the incident of each deadline only the members in the scope, and removes one that has none. It modifies
-// incidents.
-func narrowDeadlines(incidents []Incident, s receiverScope) []Incident {
-	for n, i := range incidents {
-		if i.State == StatePasswordsEnding {
-			incidents[n] = i.withDeadlineMembers(filter(i.Members, func(m *Member) bool { return s[m.IncidentKey] }))
-		}
-	}
-	return slices.DeleteFunc(incidents, func(i Incident) bool { return i.State == StatePasswordsEnding && len(i.Members) == 0 })
+	f.Incidents = append(f.Incidents, incident.withListMembers(members))
 }
 
 // deadlineCloseReason returns the outcome and the text of the message that ends a deadline incident. The outcome is "" if the incident ends

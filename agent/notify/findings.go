@@ -96,6 +96,7 @@ func (f *Findings) addMount(mount estate.Mount, down MountDownTimes, now time.Ti
 	}
 	f.addStorageFailure(mount)
 	f.addDeadline(mount, now)
+	f.addUnknownExpiries(mount)
 
 	// The order matters. A failing signer is reported in place of its integrations, and an unreachable directory waits for the checks of
 	// the integrations on its host.
@@ -213,7 +214,7 @@ func problemName(state, reason string) string {
 	switch {
 	case reason == string(account.ReasonDisabledInVault):
 		return "disabled in Vault"
-	case reason == string(account.ReasonPastMaxAge), reason == string(account.ReasonStorageFailing):
+	case reason == string(account.ReasonPastMaxAge), reason == string(account.ReasonStorageFailing), reason == string(account.ReasonStorageUnreadable):
 		return withSpaces(reason)
 	case state == string(account.StateOK) && reason != "":
 		return withSpaces(reason)

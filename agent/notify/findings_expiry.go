@@ -110,7 +110,7 @@ func expiryAdvice(s estate.Status, now time.Time) (text, action string) {
 			timestampText(*s.NextRotation) + ".", ""
 	case s.Reason == account.ReasonExpiring && s.Message != "": // the engine already gives the advice
 		return s.Message, s.RepairCommand
-	case s.ApplicationsFollowRotations() && s.Severity != account.SeverityOK && s.RepairCommand != "":
+	case s.ApplicationsFollowRotations() && !s.NeedsNoRepair() && s.RepairCommand != "":
 		// The status advises a repair. A rotation before that repair might do harm, so the reminder advises the repair too.
 		return s.Message + " " + renewal.ExpiryText(), s.RepairCommand
 	}

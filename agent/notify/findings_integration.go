@@ -29,7 +29,7 @@ func (f *Findings) addIntegration(mount estate.Mount, status estate.Status, fail
 		failing.add(maybeUnreachableIncidentOf(key, status, now))
 	}
 	expiryIsCritical := f.addExpiry(key, status, now)
-	if status.Severity == account.SeverityOK {
+	if status.NeedsNoRepair() { // the list of its pod reports an unknown expiry
 		return
 	}
 
@@ -37,8 +37,8 @@ func (f *Findings) addIntegration(mount estate.Mount, status estate.Status, fail
 	switch {
 	case isInconclusive(status, now), faults.briefModuleErrors[status.Name]:
 		f.IncidentKeysToKeepOpen[key] = true
-	case status.Reason == account.ReasonExpiring && (expiryIsCritical || status.RotatesInTime(now)):
-		// No warning is needed: either a critical expiry reminder is sent instead, or a rotation will replace the password in time.
+	case status.Reason == account.ReasonExpiring && (expiryIsCritical || status.RotatesInTime(now) || status.FreezeDefersReminder(now)):
+		// No warning is needed: a critical expiry reminder is sent instead, a rotation will replace the password in time, or it is too early.
 	case mount.ExpiringDirectoryCausing(status) != "":
 		// The directory's own password is expiring, and the reminders about that password report the problem.
 		f.ExplainedByDirectoryExpiry[key] = true

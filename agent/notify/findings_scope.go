@@ -20,7 +20,7 @@ func (f *Findings) narrowedToScope(s, last receiverScope) Findings {
 	own.Expiries = filter(f.Expiries, func(e *ExpiringPassword) bool { return s[e.Key] })
 	own.RoleChanges = filter(f.RoleChanges, func(i *Incident) bool { return s.Includes(i.Mount, i.Name) })
 
-	own.Incidents = narrowDeadlines(own.Incidents, s)
+	own.Incidents = narrowLists(own.Incidents, s)
 
 	// The advice about failing storage comes from one integration's status, which may belong to another team, so a general text replaces it.
 	for n := range own.Incidents {

@@ -16,6 +16,7 @@ const (
 	StateSweepLate       = "sweep_late"             // a mount's scheduled work is overdue
 	StateMountEmpty      = "mount_empty"            // a mount has lost all its integrations
 	StatePasswordsEnding = "passwords_ending"       // a mount's password_end_date is near, and some of its passwords are needed
+	StateExpiryUnknown   = "expiry_unknown"         // a pod has passwords that were stored without their dates
 	StateExpiry          = "expiry"                 // a password expires soon, and nothing else is wrong
 	StateRolesChanged    = "roles_changed"          // a user gained or lost roles in Oracle
 	StateReceiverFailing = "receiver_failing"       // notifications do not reach another receiver
@@ -38,7 +39,7 @@ type Incident struct {
 	ServerURL         string // URL of the pod or identity domain
 	About             receiver.IntegrationInfo
 	Expiry            *time.Time
-	Members           []Member // set for a group, an outage or the deadline
+	Members           []Member // set for a group, an outage or a list
 	// Symptom is set for the problem of an integration.
 	Symptom estate.Symptom
 	// Groupable means that the incident may share one message with similar incidents.

@@ -27,7 +27,7 @@ func (p *planner) closeReasonFor(subject string, e SentIncident) receiver.CloseR
 		return receiver.Deleted
 	case p.findings.existsOutsideReceiverScope(subject):
 		return receiver.Closed
-	case p.warningMayBeMasked(subject, e):
+	case p.warningMayBeMasked(subject, e), p.findings.isUnreadable(subject):
 		return receiver.Changed
 	case e.isExpiryReminder(), stateProvesRecovery(e.State, state), p.onlyExpiryRemains(subject, e):
 		return ""
@@ -53,6 +53,11 @@ func (f Findings) incidentOf(subject string) Incident {
 		return f.Incidents[at]
 	}
 	return Incident{}
+}
+
+// isUnreadable reports whether storage cannot read the subject, whose status then shows none of its other problems.
+func (f Findings) isUnreadable(subject string) bool {
+	return f.incidentOf(subject).Reason == string(account.ReasonStorageUnreadable)
 }
 
 // onlyExpiryRemains reports whether the subject's status warns of an expiry, and thereby proves that the problem of e is over. That holds
@@ -93,6 +98,8 @@ func (p *planner) incidentCloseReason(key string, e SentIncident) (receiver.Clos
 		return receiver.Closed, "The agent does not monitor this mount any more, so it sends no further notifications about it."
 	case e.State == StatePasswordsEnding:
 		return p.deadlineCloseReason(key, e)
+	case e.State == StateExpiryUnknown:
+		return "", "No password of this pod waits for its date any more."
 	case p.expiryReached(key, e):
 		return receiver.Closed, "The expiry date has been reached. If the password has expired, a separate notification says so."
 	case p.onlyOtherTeamsRecovered(key, e):

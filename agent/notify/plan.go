@@ -195,7 +195,7 @@ func (p *planner) followUp(i Incident, e SentIncident) {
 		// password.
 		p.sentLog.Entries[i.Key] = e.afterMessageSent(recentPodAdviceKey, p.now)
 		p.announceAgain(i)
-	case i.State != StatePasswordsEnding && p.newMembersNeedMessage(e, e.OutageMembers, keysOf(i.Members)):
+	case !isList(i.State) && p.newMembersNeedMessage(e, e.OutageMembers, keysOf(i.Members)):
 		p.announceAgain(i)
 	case e.GroupKey != "":
 		// A member gets no reminders of its own, because resolveOrUpdateGroups sends them for the whole group.
@@ -217,8 +217,8 @@ func (p *planner) reminderDue(e SentIncident) bool {
 	if e.Reason == string(account.ReasonClientSecretOld) {
 		interval = max(interval, secretReminderInterval)
 	}
-	if e.State == StatePasswordsEnding {
-		interval = max(interval, deadlineReminderInterval)
+	if isList(e.State) {
+		interval = max(interval, listReminderInterval)
 	}
 	return p.settings.RepeatInterval > 0 && !p.inQuietHours && elapsed(e.LastSentAt, p.now) >= interval
 }

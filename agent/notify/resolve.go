@@ -48,7 +48,7 @@ func (p *planner) problemMayPersist(key string, e SentIncident) bool {
 	}
 
 	_, current := p.incidentsByKey[key]
-	if current || p.alertsKeptOpen[key] || p.stillExpires(key, e) {
+	if current || p.alertsKeptOpen[key] || p.stillExpires(key, e) || slices.ContainsFunc(e.affectedEntryKeys(key), p.findings.isUnreadable) {
 		return true
 	}
 

@@ -207,7 +207,7 @@ func (v StatusView) perfData() string {
 		if s.ExpiresByPolicyOnly() {
 			critical = ""
 		}
-		if s.ExpiryDays != nil {
+		if s.ExpiryDays != nil && !s.ExpiryUnknown {
 			data = append(data, fmt.Sprintf("%s=%d;%s;%s", perfLabel(v.label(s.Mount, s.Name)+" days"), *s.ExpiryDays, nagiosExpiryThreshold(s), critical))
 		}
 	}

@@ -84,16 +84,19 @@ func (v StatusView) explain(p estate.Problem) []explanationLine {
 	return lines
 }
 
-// notes returns sentences about facts that do not affect the severity: checks without a result, rotation that is turned off,
-// and changed roles.
+// notes returns sentences about facts that do not affect the severity: checks without a result, rotation that is frozen or
+// turned off, and changed roles.
 func (v StatusView) notes() []explanationLine {
-	var noResult, rotationOff, rolesChanged []estate.Status
+	var noResult, frozen, rotationOff, rolesChanged []estate.Status
 	for _, s := range v.Statuses {
 		if s.InconclusiveCheckCount > 0 && s.Severity == account.SeverityOK && s.State != account.StatePaused {
 			noResult = append(noResult, s)
 		}
 		if s.RotationOff() {
 			rotationOff = append(rotationOff, s)
+		}
+		if s.Frozen {
+			frozen = append(frozen, s)
 		}
 		if s.RolesChange != nil {
 			rolesChanged = append(rolesChanged, s)
@@ -109,6 +112,10 @@ func (v StatusView) notes() []explanationLine {
 			countText(len(noResult), "integration"), v.names(noResult))})
 	}
 
+	if len(frozen) > 0 {
+		notes = append(notes, explanationLine{text: fmt.Sprintf("A freeze (disable_automated_rotation) holds back the scheduled rotation of %s: %s.",
+			countText(len(frozen), "integration"), v.names(frozen))})
+	}
 	if len(rotationOff) > 0 {
 		notes = append(notes, explanationLine{text: fmt.Sprintf(
 			"Scheduled rotation is off for %s: %s. Turn it on for each, once its applications read the password "+

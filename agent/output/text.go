@@ -67,10 +67,13 @@ func (v StatusView) table() table {
 	return t
 }
 
-// rotationCell returns "off" or the time until the next rotation.
+// rotationCell returns "off", "frozen" or the time until the next rotation.
 func rotationCell(s estate.Status, now time.Time) string {
-	if s.RotationOff() {
+	switch {
+	case s.RotationOff():
 		return "off"
+	case s.Frozen:
+		return "frozen"
 	}
 	return timeUntilText(s.NextRotation, now)
 }

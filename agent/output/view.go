@@ -119,7 +119,7 @@ func expiryText(s estate.Status, now time.Time) string {
 	case s.Expiry != nil && s.ExpiresByPolicyOnly():
 		return "none in Oracle; password_max_age ends on " + dateAndDistance(*s.Expiry, now) + account.OrEarlierSuffix(s.ExpiryFromAssumedAge(now))
 	case s.Reason == account.ReasonPastExpiry && s.Expiry != nil: // the password still works
-		return "the password was due to expire on " + dateAndDistance(*s.Expiry, now)
+		return "the password was due to expire on " + dateAndDistance(*s.Expiry, now) + account.OrEarlierSuffix(s.ExpiryFromAssumedAge(now))
 	case s.ExpiryFromAssumedAge(now):
 		return expirySentence("the password", s.Expiry, now) + ", or earlier if it was not new when it was stored"
 	}
@@ -139,6 +139,8 @@ func expirySentence(subject string, at *time.Time, now time.Time) string {
 
 func lastCheckText(s estate.Status, now time.Time) string {
 	switch {
+	case s.LastCheck == nil && s.Unreadable():
+		return ""
 	case s.LastCheck == nil && s.CredentialVersion > 1:
 		return "none since the credential changed"
 	case s.LastCheck == nil:
@@ -154,9 +156,11 @@ func lastCheckText(s estate.Status, now time.Time) string {
 
 func nextCheckText(s estate.Status, now time.Time) string {
 	switch {
+	case s.Unreadable():
+		return "none until the entry can be read"
 	case s.NextCheck == nil && s.RotationInProgress():
 		return "after the rotation"
-	case s.NextCheck == nil && s.OK():
+	case s.NextCheck == nil && s.NeedsNoRepair():
 		return "none is scheduled"
 	case s.NextCheck == nil:
 		return "none until a person acts"
@@ -172,7 +176,7 @@ func nextCheckText(s estate.Status, now time.Time) string {
 // rotationText describes a running or failed rotation, or else the next one. It omits the next one while a problem may delay it.
 func rotationText(s estate.Status, now time.Time) string {
 	_, failure := estate.ParseRotationError(s.RotationError)
-	onSchedule := !s.HeldAt(now) && !s.Critical() && (s.OK() || s.State == account.StateExpiring)
+	onSchedule := !s.HeldAt(now) && !s.Critical() && (s.NeedsNoRepair() || s.State == account.StateExpiring)
 	switch {
 	case DescribePhase(s.RotationPhase) != "":
 		return DescribePhase(s.RotationPhase)
@@ -182,6 +186,8 @@ func rotationText(s estate.Status, now time.Time) string {
 		return "the last one failed: " + failure
 	case s.RotationOff():
 		return "off (auto_rotate=false)"
+	case s.Frozen:
+		return "frozen (disable_automated_rotation=true)"
 	case s.NextRotation != nil && onSchedule:
 		return scheduledTimeText(*s.NextRotation, now)
 	}

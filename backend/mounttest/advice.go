@@ -19,7 +19,7 @@ type Command struct {
 
 var (
 	prompted    = regexp.MustCompile(`^\(printf '[^']*' && IFS= read -rs P && printf %s "\$P" \| (.*)\)$`)
-	commandLine = regexp.MustCompile(`^vault (read|write -f|write|patch) oracle-financials/(\S+)((?: \w+=\S+)*)$`)
+	commandLine = regexp.MustCompile(`^vault (read|write -f|write|patch|delete) oracle-financials/(\S+)((?: \w+=\S+)*)$`)
 	inBackticks = regexp.MustCompile("`([^`]*)`")
 	operations  = map[string]logical.Operation{
 		"read": logical.ReadOperation, "write": logical.UpdateOperation, "write -f": logical.UpdateOperation, "patch": logical.PatchOperation,

@@ -52,6 +52,9 @@ func (m Mount) Write(path string, fields ...string) string {
 // Patch returns the command that changes fields of the entry at path.
 func (m Mount) Patch(path string, fields ...string) string { return m.command("patch", path, fields) }
 
+// Delete returns the command that deletes the entry at path.
+func (m Mount) Delete(path string) string { return m.command("delete", path, nil) }
+
 func (m Mount) command(verb, path string, fields []string) string {
 	return strings.Join(append([]string{"vault", verb, Quote(m.Path(path))}, fields...), " ")
 }
@@ -62,9 +65,9 @@ func (m Mount) ChangePassword(name string) string {
 }
 
 // administered matches the paths that only the administrator's Vault policy may change, in a command.
-var administered = regexp.MustCompile(`^(directories/|moves/|(config|signers/[\w.-]+)'? )`)
+var administered = regexp.MustCompile(`^(directories/|moves/|(config|signers/[\w.-]+)'?( |$))`)
 
-// NeedsAdministrator reports whether the operator's Vault policy denies a command that Write or Patch has returned.
+// NeedsAdministrator reports whether the operator's Vault policy denies a command that Write, Patch or Delete has returned.
 func (m Mount) NeedsAdministrator(command string) bool {
 	_, path, _ := strings.Cut(command, m.Path(""))
 	return administered.MatchString(path) && !strings.HasPrefix(command, "vault read ")

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -162,7 +163,7 @@ func (s *Store) storeAuditEvents(ctx context.Context, events ...account.AuditEve
 func (s *Store) beginDeletionAudit(ctx context.Context, ref Reference) ([]account.AuditEvent, error) {
 	old := ref.Kind.newEntry()
 	found, err := s.disk.get(ctx, ref.key(), old)
-	if StorageFailed(err) || (err == nil && !found) {
+	if !found && !isUnreadable(err) {
 		return nil, err
 	}
 
@@ -190,7 +191,8 @@ func (s *Store) recoverAudit(ctx context.Context) (err error) {
 	if s.allAuditEventsCopied.Swap(true) {
 		return nil
 	}
-	defer func() { s.allAuditEventsCopied.CompareAndSwap(true, err == nil) }()
+	var setAside atomic.Bool // an entry may have events that a later search can read
+	defer func() { s.allAuditEventsCopied.CompareAndSwap(true, err == nil && !setAside.Load()) }()
 
 	// Any entry may hold events, so read them all.
 	keys := []string{configKey}
@@ -207,7 +209,9 @@ func (s *Store) recoverAudit(ctx context.Context) (err error) {
 	missing := make([][]account.AuditEvent, len(keys))
 	err = inParallel(len(keys), func(i int) error {
 		var entry storageHeader
-		if _, err := s.disk.get(ctx, keys[i], &entry); StorageFailed(err) {
+		if _, err := s.disk.get(ctx, keys[i], &entry); errors.Is(err, errSetAside) {
+			setAside.Store(true)
+		} else if StorageFailed(err) {
 			return err
 		}
 		missing[i] = s.eventsMissingFromAudit(ctx, entry.Audit)
@@ -239,7 +243,7 @@ type AuditQuery struct {
 type AuditPage struct {
 	Events        []account.AuditEvent
 	Next          string   // empty on the last page
-	Damaged       []string // the IDs of events that cannot be decoded
+	Damaged       []string // the IDs of events that cannot be read
 	CompleteSince time.Time
 }
 
@@ -271,7 +275,7 @@ func (s *Store) ReadAudit(ctx context.Context, q AuditQuery) (page AuditPage, er
 	errs := make([]error, len(ids))
 	err = inParallel(len(ids), func(i int) error {
 		_, errs[i] = s.disk.get(ctx, auditPrefix+ids[i], &entries[i])
-		if errors.Is(errs[i], ErrDamaged) {
+		if isUnreadable(errs[i]) {
 			return nil
 		}
 		return errs[i]
@@ -359,6 +363,9 @@ func (s *Store) advanceAuditStart(ctx context.Context, step time.Duration) (time
 // clock that jumps ahead cannot erase the whole audit record.
 func (s *Store) PruneAudit(ctx context.Context) error {
 	if err := s.cache.Load(ctx); err != nil {
+		return err
+	}
+	if err := s.cache.CheckReadable(ConfigRef()); err != nil { // the retention is not known
 		return err
 	}
 

@@ -17,8 +17,7 @@ const maxTombstones = 10_000
 
 // Cache is an in-memory copy of the mount, without secrets. It is loaded once, and updated after each write to storage.
 type Cache struct {
-	disk     jsonStorage
-	logError func(text string, args ...any)
+	disk jsonStorage
 
 	credentialReads      readTracker
 	stateAndAccessCounts stateAndAccessCounter
@@ -64,7 +63,6 @@ type mountData struct {
 	directoryCountByAccount  map[account.ID]int    // how many directories log in with an account
 	signers                  map[string]SignerEntry
 	signedUsers              map[signerUserKey][]string // the integrations that get tokens for a user
-	damagedPolicies          map[string]bool
 }
 
 // CachedIntegration is one integration in memory.
@@ -137,6 +135,10 @@ func (c *Cache) Integration(name string) (CachedIntegration, bool) {
 func (c *Cache) snapshotOf(name string, k CachedIntegration) account.Snapshot {
 	snapshot := c.snapshotWithoutStatusInputs(name, &k)
 	snapshot.EntryValidationMessages = entryValidationMessages(c, name, k.Entry)
+	snapshot.Unreadable = c.unreadableNeedOf(name, k.Entry)
+	if snapshot.Standby != nil {
+		snapshot.Standby.Unreadable = snapshot.Unreadable
+	}
 	snapshot.StorageFailing = c.writeFailing || c.recordWriteFailed[name]
 	if directory := c.directories[k.Entry.Directory].Entry; directory.Kind == oracle.FusionDirectory {
 		snapshot.DirectoryPasswordExpiry = c.directoryPolicyLocked(directory).ExpiryTimes(directory.EffectivePasswordSetTime())
@@ -173,7 +175,7 @@ func (c *Cache) tokenAccess(name string, k CachedIntegration) *account.TokenAcce
 func (c *Cache) snapshotOfSide(integration account.Integration, entry IntegrationEntry, record account.Record) account.Snapshot {
 	policy, found := c.policyLocked(entry.Policy)
 	if !found {
-		policy = account.DefaultPolicy() // the stored policy is damaged; Snapshot.EntryValidationMessages reports this
+		policy = account.DefaultPolicy() // the stored policy is unreadable or was deleted as damaged, which the status reports
 	}
 	policy.DisableAutomatedRotation = policy.DisableAutomatedRotation || entry.NoAutoRotate
 
@@ -191,7 +193,7 @@ func (c *Cache) snapshotOfSide(integration account.Integration, entry Integratio
 		Integration:           integration,
 		Policy:                policy,
 		Record:                record,
-		Ledger:                c.ledgers[integration.Account()].OnlyFromDirectory(integration.DirectoryID),
+		Ledger:                c.ledgerLocked(integration.Account()).OnlyFromDirectory(integration.DirectoryID),
 		HostAllowed:           oracle.HostAllowed(c.config.AllowedHosts, entry.ServerURL) && entry.clientSecretDomainAllowed(c.config.AllowedHosts),
 		MountConfigModifiedAt: c.config.Modified,
 		PasswordLoginsEndAt:   c.config.PasswordsEnd(),
@@ -306,7 +308,7 @@ func (c *Cache) NamesWithToken() []string {
 }
 
 // snapshotWithoutStatusInputs combines an integration with its policy, ledgers and references. Unlike snapshotOf, it omits
-// EntryValidationMessages, StorageFailing, DirectoryPasswordExpiry and SecretReadStats, which are needed only to judge the state.
+// EntryValidationMessages, Unreadable, StorageFailing, DirectoryPasswordExpiry and SecretReadStats, which are needed only to judge the state.
 func (c *Cache) snapshotWithoutStatusInputs(name string, k *CachedIntegration) account.Snapshot {
 	snapshot := c.snapshotOfSide(k.Entry.ToAccount(name), k.Entry, k.Record)
 	if k.Entry.Standby != nil {

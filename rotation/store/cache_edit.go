@@ -38,15 +38,11 @@ func setConfig(settings Config) cacheEdit {
 }
 
 // setPolicy caches a policy, or removes it if policy is nil.
-func setPolicy(name string, policy *account.Policy, damaged bool) cacheEdit {
+func setPolicy(name string, policy *account.Policy) cacheEdit {
 	return func(c *Cache) []Reference {
 		delete(c.policies, name)
 		if policy != nil {
 			c.policies[name] = *policy
-		}
-		delete(c.damagedPolicies, name)
-		if damaged {
-			c.damagedPolicies[name] = true
 		}
 		return c.markRefsChanged(c.findLocked(refersTo(PolicyRef(name))))
 	}

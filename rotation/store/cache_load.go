@@ -91,7 +91,7 @@ func (c *Cache) LoadCount() int64 {
 func (c *Cache) SnapshotWithoutFullLoad(ctx context.Context, name string, entry IntegrationEntry) (snapshot account.Snapshot, err error) {
 	source := c
 	if !c.isUpToDate() {
-		partial := newCache(c.disk, c.logError)
+		partial := newCache(c.disk)
 		if err = partial.loadReferences(ctx, entry); err == nil {
 			source = partial
 		}
@@ -139,7 +139,6 @@ func emptyMount() mountData {
 		directoryCountByAccount:  map[account.ID]int{},
 		signers:                  map[string]SignerEntry{},
 		signedUsers:              map[signerUserKey][]string{},
-		damagedPolicies:          map[string]bool{},
 	}
 }
 
@@ -180,7 +179,8 @@ func (c *Cache) invalidate() {
 // read loads the whole mount. It loads integrations last for speed: caching a policy, directory or signer scans every integration
 // that is already cached.
 func (c *Cache) read(ctx context.Context) (mountData, error) {
-	fresh := newCache(c.disk, c.logError)
+	fresh := newCache(c.disk)
+	fresh.config.AllowedHosts = nil // if the settings cannot be read, nothing may be sent anywhere
 	if err := fresh.loadKeys(ctx, "", []string{configKey}); err != nil {
 		return mountData{}, err
 	}
@@ -198,23 +198,11 @@ func (c *Cache) read(ctx context.Context) (mountData, error) {
 	return fresh.mountData, nil
 }
 
-// readLedgerUnlessDamaged reads a ledger for the cache, and treats a damaged ledger as missing. The user's logins stay blocked, because each
-// login first reads the ledger from storage and gets the error.
-func readLedgerUnlessDamaged(ctx context.Context, c *Cache, key string) (entry ledgerEntry, found bool, err error) {
-	found, err = c.disk.get(ctx, key, &entry)
-	if errors.Is(err, ErrDamaged) {
-		c.logError("a user's stored failed logins are damaged, so the user is not checked; delete its integration or directory to remove them")
-		return ledgerEntry{}, false, nil
-	}
-	return entry, found, err
-}
-
-// readRecord reads an integration's check results. A damaged record counts as empty, and the next check replaces it.
+// readRecord reads an integration's check results. An unreadable record counts as empty. If it is damaged, the next check replaces it.
 func (c *Cache) readRecord(ctx context.Context, name string) (cachedRecordEntry, error) {
 	var entry recordEntry
 	_, err := c.disk.get(ctx, recordPrefix+name, &entry)
-	if errors.Is(err, ErrDamaged) {
-		c.logError("stored check results are damaged; the next check replaces them", "integration", name)
+	if isUnreadable(err) {
 		return cachedRecordEntry{}, nil
 	}
 	return entry.results(), err
@@ -228,10 +216,9 @@ func signal(to chan<- struct{}) {
 	}
 }
 
-func newCache(d jsonStorage, logError func(string, ...any)) *Cache {
+func newCache(d jsonStorage) *Cache {
 	return &Cache{
 		disk:              d,
-		logError:          logError,
 		mountData:         emptyMount(),
 		deletionRevisions: map[string]int64{},
 		recordWriteFailed: map[string]bool{},
@@ -274,26 +261,29 @@ func (c *Cache) readKeys(ctx context.Context, prefix string, names []string, use
 	return group.Wait()
 }
 
-// readKey reads one storage key and returns the edit that caches it. A damaged entry is left out, so that the other entries still load.
+// readKey reads one storage key and returns the edit that caches it. If the entry is unreadable, the cache keeps what it has, so that the
+// other entries still load.
 func (c *Cache) readKey(ctx context.Context, key string) (cacheEdit, error) {
-	noun, name, _ := strings.Cut(key, "/")
-	damaged := false
-
-	// get decodes the key into target. It logs a damaged entry, and reports it as missing.
-	get := func(what string, target storedStruct) (bool, error) {
-		found, err := c.disk.get(ctx, key, target)
-		damaged = errors.Is(err, ErrDamaged)
-		if damaged {
-			c.logError(what+" is damaged in storage and was skipped; it can still be deleted by name", noun, name, "error", err)
-			return false, nil
-		}
-		return found, err
+	edit, err := c.readEntry(ctx, key)
+	if !isUnreadable(err) {
+		return edit, err
 	}
 
+	name, isIntegration := strings.CutPrefix(key, integrationPrefix)
+	if !isIntegration {
+		return noEdit, nil
+	}
+	results, err := c.readRecord(ctx, name)
+	return editIntegration(name, func(k *CachedIntegration) { k.cachedRecordEntry = results }), err
+}
+
+// readEntry reads one storage key and returns the edit that caches it.
+func (c *Cache) readEntry(ctx context.Context, key string) (cacheEdit, error) {
+	noun, name, _ := strings.Cut(key, "/")
 	switch noun + "/" {
 	case integrationPrefix:
 		var entry IntegrationEntry
-		if found, err := get("an integration", &entry); !found {
+		if found, err := c.disk.get(ctx, key, &entry); !found {
 			return removeIntegration(name), err
 		}
 		results, err := c.readRecord(ctx, name)
@@ -303,35 +293,36 @@ func (c *Cache) readKey(ctx context.Context, key string) (cacheEdit, error) {
 		}), err
 	case directoryPrefix:
 		var entry DirectoryEntry
-		if found, err := get("a directory", &entry); !found {
+		if found, err := c.disk.get(ctx, key, &entry); !found {
 			return setDirectory(name, nil), err
 		}
 
 		var health directoryHealthEntry
-		if _, err := c.disk.get(ctx, directoryHealthPrefix+name, &health); err != nil && !errors.Is(err, ErrDamaged) {
+		found, err := c.disk.get(ctx, directoryHealthPrefix+name, &health)
+		if err != nil && !isUnreadable(err) {
 			return nil, err
 		}
-		if health.DirectoryID != entry.ID { // left behind by a deleted directory of this name
+		if !found || health.DirectoryID != entry.ID { // unreadable, or left behind by a deleted directory of this name
 			health = directoryHealthEntry{}
 		}
 		return setDirectory(name, &CachedDirectory{entry, health.Health}), nil
 	case policyPrefix:
 		entry := policyEntry{Policy: account.DefaultPolicy()} // fields that an older release did not store keep their defaults
-		if found, err := get("a policy", &entry); !found {
-			return setPolicy(name, nil, damaged), err
+		if found, err := c.disk.get(ctx, key, &entry); !found {
+			return setPolicy(name, nil), err
 		}
-		return setPolicy(name, &entry.Policy, false), nil
+		return setPolicy(name, &entry.Policy), nil
 	case signerPrefix:
 		var entry SignerEntry
-		if found, err := get("a signer", &entry); !found {
+		if found, err := c.disk.get(ctx, key, &entry); !found {
 			return setSigner(name, nil), err
 		}
 		return setSigner(name, &entry), nil
 	case movePrefix: // moves are not cached
 		return noEdit, nil
 	case ledgerPrefix:
-		entry, found, err := readLedgerUnlessDamaged(ctx, c, key)
-		if !found {
+		var entry ledgerEntry
+		if found, err := c.disk.get(ctx, key, &entry); !found {
 			// The key has only a hash of the account ID. Without the stored ledger, the ID must be found in the cache.
 			return func(c *Cache) []Reference { return setLedger(c.accountOfLedger(key), lockout.Ledger{})(c) }, err
 		}

@@ -13,6 +13,8 @@ import (
 // InvalidateKey invalidates a storage key that another node wrote. It avoids reloading the whole mount where possible, because it runs
 // often: a Vault performance standby calls InvalidateKey whenever the active node stores a check result.
 func (s *Store) InvalidateKey(key string) {
+	defer s.disk.unreadable.remove(key) // the next read shows whether the key is still unreadable
+
 	kind, name, _ := strings.Cut(key, "/")
 	switch kind + "/" {
 	case integrationPrefix:

@@ -3,7 +3,6 @@ package store
 import (
 	"cmp"
 	"context"
-	"errors"
 	"maps"
 	"slices"
 	"time"
@@ -59,13 +58,10 @@ func (c Config) EffectiveLookupPeriod() time.Duration {
 	return *c.LookupPeriod
 }
 
-// ResetConfig restores the default settings. It works even if the stored settings are damaged and the mount cannot load.
+// ResetConfig restores the default settings. It works even if the stored settings are damaged.
 func (s *Store) ResetConfig(ctx context.Context) error {
-	if _, err := s.disk.get(ctx, configKey, &Config{}); errors.Is(err, ErrDamaged) {
-		ref := Reference{Kind: kindConfig}
-		if err := s.Update(ctx, ref, func(tx *EntryWriter) error { return tx.Delete(ctx, ref) }); err != nil {
-			return err
-		}
+	if err := s.deleteIfDamaged(ctx, ConfigRef()); err != nil {
+		return err
 	}
 
 	return s.ChangeConfig(ctx, func(old Config) (Config, error) {
@@ -83,6 +79,9 @@ const DefaultPolicyName = "default"
 // RemovePolicy deletes an unused policy. It resets the default policy instead of deleting it.
 func (s *Store) RemovePolicy(ctx context.Context, name string) error {
 	if name == DefaultPolicyName {
+		if err := s.deleteIfDamaged(ctx, PolicyRef(name)); err != nil {
+			return err
+		}
 		reset := func(account.Policy, bool) (account.Policy, []string, error) { return account.DefaultPolicy(), nil, nil }
 		_, err := s.ChangePolicy(ctx, name, reset)
 		return err
@@ -111,7 +110,7 @@ func (s *Store) ChangeConfig(ctx context.Context, change func(Config) (Config, e
 		return err
 	}
 
-	ref := Reference{Kind: kindConfig}
+	ref := ConfigRef()
 	return s.Update(ctx, ref, func(tx *EntryWriter) error {
 		settings, err := change(s.cache.Config())
 		if err != nil {
@@ -141,6 +140,6 @@ func (s *Store) ChangePolicy(
 		}
 
 		policy.Modified = clock.Now()
-		return warnings, tx.put(ctx, PolicyRef(name), &policyEntry{Policy: policy}, setPolicy(name, &policy, false))
+		return warnings, tx.put(ctx, PolicyRef(name), &policyEntry{Policy: policy}, setPolicy(name, &policy))
 	})
 }

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -59,7 +60,7 @@ func (s *Store) LoadCredential(ctx context.Context, owner account.PasswordOwner)
 	}
 
 	entry, err := s.Integration(ctx, owner.Name)
-	if err != nil {
+	if err := cmp.Or(err, s.cache.CheckNeedsReadable(owner.Name)); err != nil {
 		return account.Credential{}, err
 	}
 

@@ -205,7 +205,7 @@ func (c *Cache) anyAccountSharedLocked(accounts []account.ID) bool {
 func (c *Cache) LedgerOf(user account.ID) lockout.Ledger {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	return c.ledgers[user]
+	return c.ledgerLocked(user)
 }
 
 // LoadDirectory reads a directory with its login and policy. The secret is never cached.

@@ -2,6 +2,7 @@ package store
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 
@@ -10,9 +11,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
 )
-
-// ErrDamaged means that a stored entry cannot be decoded.
-var ErrDamaged = errors.New("this version of the engine did not write the entry: delete the name to remove it")
 
 // storageError marks a failure of Vault's storage, so that it is not reported as the client's mistake.
 type storageError struct{ error }
@@ -27,22 +25,25 @@ func StorageFailed(err error) bool {
 
 // jsonStorage reads and writes JSON entries in Vault's storage.
 type jsonStorage struct {
-	storage logical.Storage
-	creds   *credsCache // notified of every write; may be nil
+	storage    logical.Storage
+	creds      *credsCache // notified of every write; may be nil
+	unreadable *unreadableKeys
 }
 
 // get reads an entry into target and reports whether it exists.
 func (s jsonStorage) get(ctx context.Context, key string, target storedStruct) (bool, error) {
-	entry, err := s.storage.Get(ctx, key)
+	entry, err := s.read(ctx, key)
 	if err != nil {
-		return false, fmt.Errorf("read %s from storage: %w", keyDisplayName(key), storageError{err})
+		return false, fmt.Errorf("read %s from storage: %w", keyDisplayName(key), err)
 	}
 	if entry == nil {
 		return false, nil
 	}
-	if err := entry.DecodeJSON(target); err != nil {
-		// Omit the decoder's error, which may quote a secret.
-		return false, fmt.Errorf("read %s from storage: %w", keyDisplayName(key), ErrDamaged)
+
+	// Omit the decoder's error, which may quote a secret. The engine writes every entry with a version.
+	if entry.DecodeJSON(target) != nil || target.storedHeader().StorageVersion == 0 {
+		err := s.unreadable.add(key, unreadableKey{damaged: true, undecodable: sha256.Sum256(entry.Value)})
+		return false, fmt.Errorf("read %s from storage: %w", keyDisplayName(key), err)
 	}
 
 	if found := target.storedHeader().StorageVersion; found > maxStorageVersion {
@@ -62,6 +63,10 @@ func (s jsonStorage) putOrDelete(ctx context.Context, key string, value storedSt
 }
 
 func (s jsonStorage) put(ctx context.Context, key string, value storedStruct) error {
+	if bad, unreadable := s.unreadable.all()[key]; unreadable && !bad.damaged {
+		return fmt.Errorf("write %s to storage: %w", keyDisplayName(key), bad.err())
+	}
+
 	value.storedHeader().StorageVersion = passwordStorageVersion
 	if later, is := value.(interface{ minVersion() int }); is {
 		value.storedHeader().StorageVersion = later.minVersion()
@@ -74,6 +79,7 @@ func (s jsonStorage) put(ctx context.Context, key string, value storedStruct) er
 	if err := s.creds.bypassDuringWrite(key, func() error { return s.storage.Put(ctx, entry) }); err != nil {
 		return fmt.Errorf("write %s to storage: %w", keyDisplayName(key), storageError{err})
 	}
+	s.unreadable.remove(key)
 	return nil
 }
 
@@ -81,6 +87,7 @@ func (s jsonStorage) delete(ctx context.Context, key string) error {
 	if err := s.creds.bypassDuringWrite(key, func() error { return s.storage.Delete(ctx, key) }); err != nil {
 		return fmt.Errorf("delete %s from storage: %w", keyDisplayName(key), storageError{err})
 	}
+	s.unreadable.remove(key)
 	return nil
 }
 
@@ -95,6 +102,9 @@ func (s jsonStorage) list(ctx context.Context, prefix string) ([]string, error) 
 func (s jsonStorage) loadLedger(ctx context.Context, user account.ID) (lockout.Ledger, error) {
 	var entry ledgerEntry
 	_, err := s.get(ctx, ledgerKey(user), &entry)
+	if errors.Is(err, ErrDamaged) {
+		return unknownLedger(), nil
+	}
 	return entry.Ledger, err
 }
 

@@ -161,6 +161,9 @@ func SignerRef(name string) Reference { return Reference{KindSigner, name} }
 // PolicyRef returns a reference to a policy.
 func PolicyRef(name string) Reference { return Reference{KindPolicy, name} }
 
+// ConfigRef returns the reference to the mount's settings.
+func ConfigRef() Reference { return Reference{Kind: kindConfig} }
+
 // ParseLabel is the inverse of Reference.Label.
 func ParseLabel(label string) Reference {
 	if i := strings.IndexByte(label, '/'); i >= 0 {

@@ -52,6 +52,10 @@ func matchedLogins(old, next Entry) iter.Seq2[LoginWithFieldNames, LoginWithFiel
 
 // CheckHostAndReferences returns an error if the entry's host is not allowed, or if it names an entry that does not exist.
 func CheckHostAndReferences(c *Cache, entry Entry) error {
+	if err := c.CheckReadable(ConfigRef()); err != nil {
+		return err
+	}
+
 	hosts := c.Config().AllowedHosts
 	if disallowed := disallowedEndpoints(hosts, entry); len(disallowed) > 0 {
 		return NewHostNotAllowedError(hosts, disallowed[0].URLFieldName, disallowed[0].URL)
@@ -74,6 +78,9 @@ func disallowedEndpoints(hosts []string, entry Entry) []Endpoint {
 }
 
 func checkExists(c *Cache, ref Reference) error {
+	if err := c.CheckReadable(ref); err != nil {
+		return err
+	}
 	if !exists(c, ref) {
 		return usererror.New(usererror.MissingReference, "the %s does not exist: to see the names, run `vault list MOUNT/%s`", ref.Noun(), ref.collectionPath())
 	}
@@ -82,14 +89,14 @@ func checkExists(c *Cache, ref Reference) error {
 
 // CheckUnreferenced returns an error if other entries refer to ref. It returns nil for a damaged entry, which is unusable and may be deleted.
 func CheckUnreferenced(c *Cache, ref Reference) error {
-	if !exists(c, ref) {
+	if missing := !exists(c, ref) && c.CheckReadable(ref) == nil; missing || c.IsDamaged(ref) {
 		return nil
 	}
 	if users := Labels(c.Find(refersTo(ref))); len(users) > 0 {
 		return usererror.New(usererror.InUse, "%s %q is used by %s: choose another %[1]s for them, or none, first",
 			ref.Noun(), ref.Name, usererror.SomeOf(users))
 	}
-	return nil
+	return c.checkReferencesKnown(ref)
 }
 
 // EntriesOnDisallowedHosts returns the names of the entries whose hosts are not in allowed_hosts, and those hosts. The keys of names are
@@ -97,6 +104,9 @@ func CheckUnreferenced(c *Cache, ref Reference) error {
 func (c *Cache) EntriesOnDisallowedHosts() (names map[string][]string, hosts []string) {
 	allowed := c.Config().AllowedHosts
 	refs := c.Find(func(entry Entry) bool {
+		if entry.Endpoint().URL == "" { // the entry is unreadable
+			return false
+		}
 		addresses := disallowedEndpoints(allowed, entry)
 		for _, address := range addresses {
 			hosts = append(hosts, hostName(address.URL))
@@ -167,11 +177,8 @@ func existsLocked(c *Cache, ref Reference) (found bool) {
 func entryValidationMessages(c *Cache, name string, entry IntegrationEntry) []string {
 	var messages []string
 	for _, ref := range entry.References() {
-		damagedPolicy := ref.Kind == policyPrefix && c.damagedPolicies[ref.Name]
-		if !existsLocked(c, ref) || damagedPolicy {
-			messages = append(messages,
-				fmt.Sprintf("The %s %s is damaged or missing, and has to be created again.", ref.Noun(), ref.Name),
-				fmt.Sprintf("To remove what is left of the %s first, run `vault delete MOUNT/%s`.", ref.Noun(), ref.Path()))
+		if !existsLocked(c, ref) && c.CheckReadable(ref) == nil { // it was deleted as damaged
+			messages = append(messages, fmt.Sprintf("The %s %s is missing, and has to be created again.", ref.Noun(), ref.Name))
 		}
 	}
 

@@ -3,6 +3,7 @@ package store
 import (
 	"context"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"sync"
 
@@ -40,9 +41,9 @@ func (s *Store) HasFingerprintKey(ctx context.Context) (bool, error) {
 	if key, _ := s.fingerprints.cachedKey(); key != nil {
 		return true, nil
 	}
-	entry, err := s.disk.storage.Get(ctx, fingerprintSaltPath)
-	if err != nil {
-		return false, fmt.Errorf("read the key of fingerprints: %w", storageError{err})
+	entry, err := s.disk.read(ctx, fingerprintSaltPath)
+	if StorageFailed(err) {
+		return false, fmt.Errorf("read the key of fingerprints: %w", err)
 	}
 	return entry != nil, nil
 }
@@ -64,6 +65,15 @@ func (f *fingerprinter) loadSalt(ctx context.Context) (keyedHash, error) {
 	key, discards := f.cachedKey()
 	if key != nil { // another caller loaded the key while this one waited for the lock
 		return key, nil
+	}
+
+	// A new key replaces a damaged one. The ledgers then recognize no earlier password, but keep their counts.
+	_, err := f.disk.read(ctx, fingerprintSaltPath)
+	if errors.Is(err, ErrDamaged) {
+		err = f.disk.delete(ctx, fingerprintSaltPath)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read the key of fingerprints: %w", err)
 	}
 
 	loaded, err := salt.NewSalt(ctx, f.disk.storage, &salt.Config{

@@ -29,7 +29,7 @@ func TestWaitForSaltEndsWithContext(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		storage := &hungStorage{released: make(chan struct{})}
-		f := &fingerprinter{disk: jsonStorage{storage: storage}, keyLoadLock: make(chan struct{}, 1)}
+		f := &fingerprinter{disk: jsonStorage{storage: storage, unreadable: &unreadableKeys{}}, keyLoadLock: make(chan struct{}, 1)}
 		first := make(chan lockout.Fingerprint, 1)
 		go func() {
 			mark, _ := f.fingerprint(t.Context(), "A@pod", secret.New("Some-Horse-1"))

@@ -1,7 +1,9 @@
 package store
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"reflect"
 	"time"
 
@@ -45,7 +47,7 @@ func (s *Store) LoadIntegration(ctx context.Context, name string, side account.S
 	}
 
 	entry, err := s.Integration(ctx, name)
-	if err != nil {
+	if err := cmp.Or(err, s.cache.CheckNeedsReadable(name)); err != nil {
 		return account.Snapshot{}, StoredLogin{}, err
 	}
 
@@ -205,9 +207,16 @@ func (s *Store) LoadLedger(ctx context.Context, user account.ID) (lockout.Ledger
 	return ledger, err
 }
 
-// StoreLedger stores a user's ledger. The caller must hold the account's lock.
+// StoreLedger stores a user's ledger. The caller must hold the account's lock. A damaged ledger stays in storage until a count_reset, so
+// StoreLedger then drops the change, or fails if that is the charge without which no login may be sent.
 func (s *Store) StoreLedger(ctx context.Context, user account.ID, ledger lockout.Ledger) error {
-	return s.writeLedger(ctx, user, ledger, &ledgerEntry{Account: user, Ledger: ledger})
+	switch bad, _ := s.disk.unreadableLedger(user); {
+	case !bad.damaged:
+		return s.writeLedger(ctx, user, ledger, &ledgerEntry{Account: user, Ledger: ledger})
+	case ledger.AnyPending():
+		return errors.New("this user's count of failed logins is damaged in storage: reset the count in Oracle, and send count_reset=true")
+	}
+	return nil
 }
 
 // DeleteLedger deletes a user's ledger.

@@ -281,6 +281,8 @@ func (e IntegrationEntry) ToAccount(name string) account.Integration {
 		Probes:             probes,
 		PasswordSetAt:      e.PasswordSetTime,
 		AgeAssumed:         e.PasswordSetSource == SetAssumed,
+		Undated:            e.undated(),
+		Policy:             e.Policy,
 		Directory:          e.Directory,
 		PausedUntil:        e.PausedUntil,
 		PauseReason:        e.PauseReason,
@@ -298,6 +300,7 @@ func (e IntegrationEntry) standbyToAccount(name string) account.Integration {
 	integration.Username = e.Standby.Username
 	integration.PasswordSetAt = e.Standby.PasswordSetTime
 	integration.AgeAssumed = e.Standby.PasswordSetSource == SetAssumed
+	integration.Undated = e.Standby.undated()
 	integration.CredentialStoredAt = e.Standby.PasswordSetTime
 	integration.Disabled = false
 	integration.Rotation.IsStandbyAccount = true

@@ -40,7 +40,7 @@ func UserFacts(entry IntegrationEntry, snapshot account.Snapshot) []account.User
 // passwordFacts returns the policy, the users and the password age of a cached integration.
 func passwordFacts(c *Cache, name string) account.PasswordAuditFacts {
 	cached, found := c.Integration(name)
-	if !found {
+	if !found || cached.Entry.ServerURL == "" { // the entry has never been read
 		return account.PasswordAuditFacts{}
 	}
 

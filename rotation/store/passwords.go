@@ -54,6 +54,15 @@ func (e PasswordsEntry) withoutSecrets() PasswordsEntry {
 	return e
 }
 
+// undated reports whether nothing tells how old the password is. One that follows a working password is newer than that one's last login.
+func (e PasswordsEntry) undated() bool {
+	// A password that returns after a mistyped one is its own predecessor, and has the same date.
+	followsWorking := !e.PreviousPassword.IsZero() && e.PreviousSetAt.Before(e.PasswordSetTime)
+	// A date stays known if its directory is removed, or if the integration is created again.
+	witnessed := (e.Age.Source == SetByDirectory || e.Age.Source == setByEngine) && !e.PasswordSetTime.After(e.Age.SetTime())
+	return e.PasswordSetSource == SetAssumed && !followsWorking && !witnessed
+}
+
 // CandidateCount returns how many passwords from earlier change requests may still be valid, not counting the stored password.
 func (e PasswordsEntry) CandidateCount() int {
 	n := 0

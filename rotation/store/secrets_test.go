@@ -53,7 +53,7 @@ func TestSecretsAreStoredButNeverPrinted(t *testing.T) {
 	expand := strings.NewReplacer("SECRET", `"Canary\u003c\u0026\"\\\n\u2028ü"`, "ZERO", `"0001-01-01T00:00:00Z"`, "\n\t\t", "")
 	for name, tt := range entriesWithSecrets {
 		want := expand.Replace(tt.json) + "\n"
-		d := jsonStorage{storage: &logical.InmemStorage{}}
+		d := jsonStorage{unreadable: &unreadableKeys{}, storage: &logical.InmemStorage{}}
 		entry := tt.kind.newEntry()
 		if err := (&logical.StorageEntry{Value: []byte(want)}).DecodeJSON(entry); err != nil {
 			t.Fatal(err)
@@ -75,7 +75,7 @@ func TestFingerprintKeyIsNeverPrinted(t *testing.T) {
 	if err := storage.Put(t.Context(), &logical.StorageEntry{Key: fingerprintSaltPath, Value: []byte("Canary")}); err != nil {
 		t.Fatal(err)
 	}
-	f := &fingerprinter{disk: jsonStorage{storage: storage}, keyLoadLock: make(chan struct{}, 1)}
+	f := &fingerprinter{disk: jsonStorage{unreadable: &unreadableKeys{}, storage: storage}, keyLoadLock: make(chan struct{}, 1)}
 	if _, err := f.fingerprint(t.Context(), "A@pod", secret.New("Some-Horse-1")); err != nil {
 		t.Fatal(err)
 	}

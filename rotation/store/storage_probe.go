@@ -16,7 +16,7 @@ const probeInterval = time.Minute
 // cannot be stored. It ignores a write that its caller canceled, because that does not show whether storage works.
 func (s *Store) recordStorageHealth(ctx context.Context, key string, err error) {
 	failed := StorageFailed(err)
-	if err != nil && (!failed || errors.Is(ctx.Err(), context.Canceled)) {
+	if err != nil && (!failed || isUnreadable(err) || errors.Is(ctx.Err(), context.Canceled)) {
 		return
 	}
 	s.cache.setWriteResult(key, failed)

@@ -36,6 +36,7 @@ type Store struct {
 	referenceTargetLocks keylock.Locks[Reference]
 	onChange             func(Reference)
 	writeFailed          chan struct{} // signals that a write to storage failed
+	readFailed           chan struct{} // signals that an entry has become unreadable
 
 	started              time.Time
 	auditSequence        atomic.Uint32 // orders audit events with equal times
@@ -47,17 +48,21 @@ type Store struct {
 // New returns a Store that calls onChange for each entry whose schedule may have changed. It does not read storage yet.
 func New(vault Vault, storage logical.Storage, onChange func(Reference)) *Store {
 	creds := &credsCache{writeFailed: make(chan struct{}, 1)}
-	d := jsonStorage{storage, creds}
-	return &Store{
+	d := jsonStorage{storage, creds, &unreadableKeys{}}
+	s := &Store{
 		vault:        vault,
 		disk:         d,
 		creds:        creds,
 		onChange:     onChange,
 		started:      clock.Now(),
 		writeFailed:  make(chan struct{}, 1),
-		cache:        newCache(d, func(text string, args ...any) { vault.Logger().Error(text, args...) }),
+		readFailed:   make(chan struct{}, 1),
+		cache:        newCache(d),
 		fingerprints: fingerprinter{disk: d, keyLoadLock: make(chan struct{}, 1)},
 	}
+	d.unreadable.onChange = s.noteUnreadableChange
+	d.unreadable.invalidate = s.InvalidateKey
+	return s
 }
 
 // Cache returns the in-memory copy of the mount.

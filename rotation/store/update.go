@@ -120,7 +120,7 @@ func (tx *EntryWriter) putOrDeleteKey(ctx context.Context, ref Reference, key st
 func (tx *EntryWriter) put(ctx context.Context, ref Reference, value storedStruct, edit cacheEdit) error {
 	old := ref.Kind.newEntry()
 	found, err := tx.store.disk.get(ctx, ref.key(), old)
-	if StorageFailed(err) {
+	if err != nil { // an unreadable entry must be deleted first
 		return err
 	}
 
@@ -189,7 +189,7 @@ func (s *Store) reload(ctx context.Context, ref Reference) {
 	})
 }
 
-// Delete removes an unused entry, even if it is damaged, and then its record, history or health. Login ledgers are not deleted. Data left
+// Delete removes an unused entry, even if it is unreadable, and then its record, history or health. Login ledgers are not deleted. Data left
 // behind by a crash carries the old entry's ID, so a new entry of the same name ignores it.
 func (tx *EntryWriter) Delete(ctx context.Context, ref Reference) error {
 	unlock, err := tx.store.referenceTargetLocks.Lock(ctx, ref)
@@ -215,7 +215,7 @@ func (tx *EntryWriter) Delete(ctx context.Context, ref Reference) error {
 	case KindSigner:
 		edit = setSigner(name, nil)
 	case KindPolicy:
-		edit = setPolicy(name, nil, false)
+		edit = setPolicy(name, nil)
 	case kindConfig:
 		edit = setConfig(DefaultConfig())
 	case kindMove, kindClient:

@@ -63,7 +63,7 @@ func TestClientLoginCountsAsCheck(t *testing.T) {
 		report = map[string]any{"watch": true, "refused_version": 1, "refused_logins": 4}
 		mounttest.AssertFields(m.T, "creds", m.ReadWith("creds/gl", report),
 			map[string]any{"password_state": "verified", "failed_logins": 0})
-		m.CheckAndAssert("after the release", map[string]any{"severity": "ok"})
+		m.CheckAndAssert("after the release", map[string]any{"state": "ok", "held": false})
 	})
 }
 

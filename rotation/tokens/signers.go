@@ -89,7 +89,7 @@ func (m *Manager) DeleteSigner(ctx context.Context, name string) (LeftoverCertif
 			return err
 		}
 		signer, err := m.store.Signer(ctx, name)
-		if err != nil && !usererror.Is(err) && !errors.Is(err, store.ErrDamaged) { // deleting a missing or damaged signer succeeds
+		if err != nil && !usererror.Is(err) && m.cache.CheckReadable(store.SignerRef(name)) == nil { // a missing or unreadable signer can be deleted
 			return err
 		}
 		left = m.removeCertificates(ctx, signer)

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -47,8 +48,33 @@ func TestGallery(t *testing.T) {
 	}
 }
 
-// play plays a story in fake time, and returns the messages that it has sent.
-func play(t *testing.T, story func(*site)) (messages []receiver.Message) {
+// TestBudgetsHoldAtDefaultPeriod plays the stories whose budgets the manual promises. TestGallery plays them with hourly checks.
+func TestBudgetsHoldAtDefaultPeriod(t *testing.T) {
+	t.Parallel()
+	for _, story := range stories {
+		if !slices.Contains(promised, story.name) && os.Getenv("FULL_PACE") == "" {
+			continue
+		}
+		t.Run(story.name, func(t *testing.T) {
+			t.Parallel()
+			messages := withoutDeadline(t, playAtDefault(t, story.play))
+			checkBudget(t, story, messages)
+			checkEnds(t, story, messages)
+		})
+	}
+}
+
+// play plays a story in fake time, and returns the messages that it has sent. Checks are hourly, which costs less than half the time.
+func play(t *testing.T, story func(*site)) []receiver.Message {
+	return playAtDefault(t, func(s *site) {
+		s.period = time.Hour
+		s.Put("policies/default", fields{"check_period": s.period.String()})
+		story(s)
+	})
+}
+
+// playAtDefault is like play, with the default check_period.
+func playAtDefault(t *testing.T, story func(*site)) (messages []receiver.Message) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSite(t)
 		story(s)
@@ -140,7 +166,7 @@ func checkEnds(t *testing.T, story story, messages []receiver.Message) {
 }
 
 var (
-	command       = regexp.MustCompile(`\b(vault (read|write|patch|list)|oracle-financials-agent [a-z-]+) `)
+	command       = regexp.MustCompile(`\b(vault (read|write|patch|list|delete)|oracle-financials-agent [a-z-]+) `)
 	commandLine   = regexp.MustCompile(`(?m)^ +(vault|oracle-financials-agent|\(printf) `)
 	linkInCommand = regexp.MustCompile(`(?m)^ {4}\S.*://`)
 	randomAlias   = regexp.MustCompile(`vault-fin-[\w-]+`)

@@ -55,7 +55,7 @@ func TestMailIsEnough(t *testing.T) {
 	for _, seed := range seeds {
 		t.Run(fmt.Sprint("seed-", seed), func(t *testing.T) {
 			t.Parallel()
-			play(t, func(s *site) {
+			playAtEitherPeriod(t, seed, func(s *site) {
 				e := newEmergency(s, seed)
 				harms := e.play()
 				s.T.Logf("harms: %q\n%s", harms, strings.Join(e.firm.lines, "\n"))
@@ -67,6 +67,15 @@ func TestMailIsEnough(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+// playAtEitherPeriod plays half of the seeds at the default check_period, and the others with hourly checks.
+func playAtEitherPeriod(t *testing.T, seed uint64, story func(*site)) {
+	if seed%2 == 0 {
+		playAtDefault(t, story)
+	} else {
+		play(t, story)
 	}
 }
 

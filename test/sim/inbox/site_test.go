@@ -54,8 +54,9 @@ type site struct {
 	stopAgent func()
 
 	began   time.Time
-	idle    bool        // see mounttest.Idle
-	written atomic.Bool // the engine has written to its storage since the last poll
+	period  time.Duration // of the checks, unless the story sets its own
+	idle    bool          // see mounttest.Idle
+	written atomic.Bool   // the engine has written to its storage since the last poll
 
 	mu    sync.Mutex
 	mount estate.Mount
@@ -63,7 +64,7 @@ type site struct {
 
 // newSite returns a site without integrations. The caller must be in a new synctest bubble.
 func newSite(t *testing.T) *site {
-	s := &site{mount: estate.Mount{Path: mountPath}}
+	s := &site{mount: estate.Mount{Path: mountPath}, period: account.DefaultPolicy().CheckPeriod}
 	storage := mounttest.NewStorage(nil, func(op *mounttest.Op) error {
 		if op.IsWrite() {
 			s.written.Store(true)

@@ -30,6 +30,14 @@ type story struct {
 	play     func(*site)
 }
 
+// promised names a story for each budget in docs/rules.md.
+var promised = []string{
+	"password-expires", "pod-down", "pod-down-after-one-unreachable", "pod-refuses", "pod-refuses-after-three-refused", "module-fails",
+	"lock-repaired", "locked-each-hour", "directory-expires", "foreign-failures", "one-afternoon", "module-fails-briefly",
+	"module-fails-briefly-for-one", "fusion-fails-briefly", "domain-fails-briefly", "signer-fails-briefly", "pod-hangs-with-signer",
+	"certificate-waits", "undated-pod",
+}
+
 var stories = []story{
 	{name: "password-expires", mails: 2, play: passwordExpires},
 	{name: "pod-down", mails: 2, critical: 1, play: podDown},
@@ -46,7 +54,10 @@ var stories = []story{
 	{name: "foreign-failures", mails: 8, play: foreignFailures},
 
 	{name: "expiry-ignored", mails: 7, critical: 3, play: expiryIgnored},
-	{name: "undated-password", mails: 4, critical: 1, play: undatedPassword},
+	{name: "undated-password", mails: 6, critical: 1, play: undatedPassword},
+	{name: "undated-pod", mails: 5, critical: 1, play: undatedPod},
+	{name: "undated-entry-damaged", mails: 4, critical: 1, play: undatedEntryDamaged},
+	{name: "frozen-rotation", mails: 2, play: frozenRotation},
 	{name: "eleven-expire", mails: 2, play: elevenExpire},
 	{name: "pod-released", mails: 7, critical: 4, unrepaired: true, play: podReleased},
 	{name: "refusal", mails: 2, critical: 1, play: refusal},

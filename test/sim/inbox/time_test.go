@@ -51,14 +51,14 @@ func (s *site) wait(interval, length time.Duration) {
 }
 
 // checkDailyUntil gives each integration a policy with daily checks. It restores the default policy at what would have been the first
-// hourly check after end, because mails show the minutes of later checks.
+// usual check after end, because mails show the minutes of later checks.
 func (s *site) checkDailyUntil(end time.Time) {
 	s.readReport()
 	s.Put("policies/daily", fields{"check_period": "1d"})
 	for _, status := range s.snapshot().Mounts[0].Statuses {
 		slot := *status.NextCheck
 		for slot.Before(end) {
-			slot = account.DefaultPolicy().NextCheckSlot(status.Name, slot)
+			slot = account.Policy{CheckPeriod: s.period}.NextCheckSlot(status.Name, slot)
 		}
 
 		s.Patch("integrations/"+status.Name, fields{"policy": "daily"})

@@ -1,0 +1,33 @@
+package wording
+
+import "vault-plugin-secrets-oracle-financials/account"
+
+// unreadable returns the whole diagnosis of an integration that needs an entry which storage cannot read. No other repair applies until
+// that entry is back.
+func (t messageInput) unreadable() diagnosis {
+	e := t.Unreadable
+	own := e.Path == t.target().entryPath
+
+	effect := unknownEffect
+	if own {
+		effect = "Applications get no credential."
+	}
+
+	if !e.Damaged {
+		return because("Vault's storage cannot read "+e.What+", so the engine neither checks nor rotates.").withEffect(effect).
+			do("It reads the entry again each minute, and says what to do if the error lasts for ten. Look for the cause in Vault's log.", action{})
+	}
+
+	d := because(sentence(e.What + " is damaged in Vault's storage, so the engine neither checks nor rotates")).withEffect(effect)
+	if e.LedgerOwner != (account.PasswordOwner{}) {
+		target := ownerTarget(e.LedgerOwner, e.LedgerSide)
+		target.mount = t.Mount
+		return d.do(countResetStep, target.releaseWithCountReset()).withAdminRequiredNotice(t.Mount)
+	}
+
+	step := "Restore the entry from a backup, or delete it and write it again."
+	if own {
+		step += " If the engine had generated its password, set a new one in Fusion."
+	}
+	return d.do(step, unclassifiedAction(t.Mount.Delete(e.Path))).withAdminRequiredNotice(t.Mount)
+}
