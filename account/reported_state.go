@@ -36,17 +36,24 @@ func judgeForHistory(s Snapshot, now time.Time) Verdict {
 	return Judge(s, now)
 }
 
-// settingsOrLedgerChangedAt returns when the settings or ledgers last changed, capped at now.
+// settingsOrLedgerChangedAt returns when the settings, the ledgers or the state of the signer last changed, capped at now.
 func (s Snapshot) settingsOrLedgerChangedAt(now time.Time) time.Time {
 	at := clock.Later(s.settingsModifiedAt(), s.Ledger.LastChargeOrLookupAt())
 	if s.Standby != nil {
 		at = clock.Later(at, s.Standby.Ledger.LastChargeOrLookupAt())
 	}
+	if s.Token != nil {
+		at = clock.Later(at, s.Token.Signer.Health.Since) // a request for another user may have shown that the signer fails
+	}
 	return clock.Earlier(at, now)
 }
 
 func (s Snapshot) settingsModifiedAt() time.Time {
-	return clock.Later(clock.Later(s.Policy.Modified, s.MountConfigModifiedAt), s.Integration.Modified)
+	at := clock.Later(clock.Later(s.Policy.Modified, s.MountConfigModifiedAt), s.Integration.Modified)
+	if s.Token != nil {
+		at = clock.Later(at, s.Token.Signer.Modified)
+	}
+	return at
 }
 
 // advanceReportedState advances the stored state to now. It calls note for each change caused by the passage of time, such

@@ -33,6 +33,8 @@ type Signer struct {
 
 	Keys   []SigningKey `json:"-"` // the oldest first
 	Health SignerHealth `json:"health,omitzero"`
+
+	Modified time.Time `json:"-"` // when the settings last changed
 }
 
 // Errors returned by Signer.CheckUserAllowed.

@@ -47,6 +47,7 @@ func (e *SignerEntry) minVersion() int {
 // ToAccount converts the entry to its type in package account.
 func (e SignerEntry) ToAccount() account.Signer {
 	signer := e.Signer
+	signer.Modified = e.Modified
 	signer.Keys = make([]account.SigningKey, len(e.Keys))
 	for i, k := range e.Keys {
 		signer.Keys[i] = k.SigningKey
