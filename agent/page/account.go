@@ -51,7 +51,7 @@ func accountOf(r statusWithMount, s statusDetails, now time.Time) accountCard {
 		Reason:         string(r.Reason),
 		Confidence:     confidenceText(r.Confidence),
 		BadgeSince:     momentOf(badgeSince(r), now),
-		Checklist:      s.checklistItems(loginWorks(r)),
+		Checklist:      s.checklistItems(r),
 		Modules:        moduleLines(r),
 		DirectoryFacts: s.userLookupFacts(now),
 	}
@@ -78,8 +78,9 @@ func markProblemsAsPast(facts []fact) {
 }
 
 // checklistItems returns the account's setup checklist in a fixed order, followed by any items added by a newer engine. While the login
-// does not work, a passed item that needs a working login is shown as "passed earlier".
-func (s statusDetails) checklistItems(loginWorks bool) []checklistItem {
+// does not work, a passed item that needs a working login is shown as "passed earlier". So is every passed item while the
+// mount cannot be read.
+func (s statusDetails) checklistItems(r statusWithMount) []checklistItem {
 	words := map[string]string{
 		"account_active":     "The account is usable",
 		"role_assigned":      "A role is assigned",
@@ -107,7 +108,7 @@ func (s statusDetails) checklistItems(loginWorks bool) []checklistItem {
 		item := checklistItem{Label: words[name], Result: result, Tone: toneUnknown}
 		needsLogin := name == "rest_privilege" || name == "api_tested" || name == "modules_accessible"
 		switch {
-		case result == "pass" && needsLogin && !loginWorks:
+		case result == "pass" && (!r.mount.Up || needsLogin && !loginWorks(r)):
 			item.Result = "passed earlier"
 			item.Tone = toneQuiet
 		case result == "pass":
@@ -141,7 +142,7 @@ func moduleLines(r statusWithMount) []moduleLine {
 			switch {
 			case !m.Accessible():
 				l.Tone = toneWarning
-			case loginWorks(r):
+			case loginWorks(r) && r.mount.Up:
 				l.Tone = toneOK
 			default:
 				l.Result = "was available when the login last worked"

@@ -85,7 +85,7 @@ func integrationProblemOf(s estate.Snapshot, p estate.Problem, whole estate.Caus
 	oldest := slices.MinFunc(p, func(a, z estate.Status) int { return estate.CompareTimes(a.StateSince, z.StateSince) })
 
 	it := integrationProblem{
-		integrationLine:         integrationLineOf(first, now),
+		integrationLine:         integrationLineOf(first, q, now),
 		diagnosis:               diagnosisOf(advice.Message, advice.RepairCommand, withoutRotationOffWarning(first, advice.Warnings)),
 		DiagnosisIsExample:      !adviceFitsAll,
 		AffectedSince:           momentOf(badgeSince(statusWithMount{&oldest, mount}), now),
@@ -108,7 +108,7 @@ func integrationProblemOf(s estate.Snapshot, p estate.Problem, whole estate.Caus
 	}
 
 	for i := 1; i < len(p) && i <= maxNamesPerProblem; i++ {
-		it.OtherIntegrations = append(it.OtherIntegrations, integrationLineOf(statusWithMount{&p[i], mount}, now))
+		it.OtherIntegrations = append(it.OtherIntegrations, integrationLineOf(statusWithMount{&p[i], mount}, q, now))
 	}
 	return it
 }

@@ -89,8 +89,8 @@ func lifetimeChartOf(r statusWithMount, events []estate.Event, now time.Time) *t
 	}
 	pins := []chartPin{
 		pinAt("Password set"+assumed, r.PasswordSet, now, toneQuiet),
-		pinAt("Last rotation", timeUnlessNear(r.LastRotation, r.PasswordSet, time.Hour), now, toneOK),
-		pinAt("Next rotation", r.NextRotation, now, toneOK),
+		pinAt("Last rotation", timeUnlessNear(r.LastRotation, r.PasswordSet, time.Hour), now, okIfReadable(r.mount)),
+		pinAt("Next rotation", r.NextRotation, now, okIfReadable(r.mount)),
 		pinAt("Warning begins", warnFrom(r, expires), now, toneWarning),
 		endPin,
 	}
@@ -198,8 +198,13 @@ func lifetimeCaption(r statusWithMount, now time.Time) string {
 	return fmt.Sprintf("%d of %s of the password's life are left.", left, count(whole, "day", "days"))
 }
 
-// checkTimesChartOf returns a chart of the last and next checks, or nil if no time is known.
+// checkTimesChartOf returns a chart of the last and next checks, or nil if no time is known. While the mount cannot be read, there is no
+// chart, because the engine may have checked since.
 func checkTimesChartOf(r statusWithMount, now time.Time) *timelineChart {
+	if !r.mount.Up {
+		return nil
+	}
+
 	pins := []chartPin{
 		pinAt("Last accepted login", timeUnlessNear(r.LastSuccess, r.LastCheck, time.Minute), now, toneOK),
 		pinAt("Last check", r.LastCheck, now, toneQuiet),

@@ -21,7 +21,7 @@ func directoriesOf(mounts []mountLine, now time.Time) (lines []directoryLine, in
 					Tone:             toneOf("", severity),
 					Label:            directoryStateLabel(d.DisplayState()),
 					ScreenReaderText: string(severity),
-				},
+				}.lastKnown(&m.mount),
 				Name:          d.Name,
 				Mount:         m.Path,
 				Type:          directoryTypeText(d.Type),

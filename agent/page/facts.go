@@ -205,6 +205,8 @@ func tokenFacts(r statusWithMount, now time.Time) factPanel {
 	switch {
 	case problemMayAffectTokens(r):
 		state = fact{Term: "State", Text: "not known", Note: "The problem above may stop tokens too."}
+	case state.Tone == toneOK && !r.mount.Up:
+		state = fact{Term: "State", Text: "not known"}
 	case state.Tone == toneOK:
 		state.Tone = toneQuiet
 	}

@@ -33,7 +33,6 @@ type indexView struct {
 	Signers                  []signerLine
 	Mounts                   []mountLine
 	ShowGettingStarted       bool // show an example of how to add the first integration
-	Now                      moment
 
 	Notifications notifications
 }
@@ -68,6 +67,7 @@ func mountLines(s estate.Snapshot, now time.Time) []mountLine {
 			EverRead:         m.Revision != "",
 			Fault:            m.ReadFault,
 			AsOf:             momentOf(&m.ReportGeneratedAt, now),
+			StaleDataText:    staleDataText(&m, now),
 			IntegrationCount: len(m.Statuses),
 			Version:          m.Version,
 			SweepFinishedAt:  momentOf(m.Sweep.Finished, now),
@@ -76,9 +76,6 @@ func mountLines(s estate.Snapshot, now time.Time) []mountLine {
 		if lag := time.Duration(m.Sweep.LagSeconds) * time.Second; lag > 0 {
 			l.SweepLagText = durationText(lag)
 			l.SweepIsLate = lag >= lateLag
-		}
-		if !l.Up && l.EverRead {
-			l.StaleDataText = "as of " + relative(m.ReportGeneratedAt, now)
 		}
 
 		lines = append(lines, l)
@@ -91,9 +88,7 @@ func mountLines(s estate.Snapshot, now time.Time) []mountLine {
 func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 	all := rowsOf(s)
 	v := indexView{
-		Frame:                    f,
 		Mounts:                   mountLines(s, now),
-		Now:                      momentAt(now, now),
 		Notifications:            notificationsOf(s.Notifications, now),
 		Deadlines:                deadlinesOf(s.Mounts, q, now),
 		UnfinishedMigrationsLink: query{MigrationStep: stepUnfinished, Size: q.Size, Refresh: q.Refresh}.listLink(),
@@ -120,7 +115,7 @@ func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 	v.KeywordTallies = integrationCountLinksOf(all, q)
 	v.SeverityTallies = severityTalliesOf(all, q)
 	v.List = integrationListOf(s, all, q, now)
-	v.NextToExpire = nextExpiry(all, now)
+	v.NextToExpire = nextExpiry(all, q, now)
 	v.AssumedExpiryText = assumedExpiryText(all, now)
 	v.nameOnlyPodOnce(all)
 
@@ -135,18 +130,23 @@ func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 	}
 
 	// The headline gives the all-clear only if neither the mounts nor the notifications have a problem, and no deadline is near.
-	v.Headline, v.Subline = headline(s, all, countRows(all, needsAttention), troubledSigners, troubledDirectories)
-	v.Headline = strings.TrimSpace(v.Headline + " " + v.Notifications.failureHeadline())
+	v.Headline, v.Subline = emptyHeadline(v.Mounts, all)
+	if v.Headline == "" {
+		// Mounts come first, because a browser's tab shows only the first words, and the counts after them may be outdated.
+		v.Headline = unreadableHeadline(v.UnreadableMounts) + " " + problemHeadline(all, troubledSigners, troubledDirectories)
+	}
+	v.Headline = strings.Join(strings.Fields(v.Headline+" "+v.Notifications.failureHeadline()), " ")
 	if v.Headline == "" {
 		v.Headline = allClearHeadline(all)
 		if next := nextDeadline(v.Deadlines); next.Urgent() {
 			v.Headline = next.Headline
 		}
 	}
-	if v.Subline == "" && v.NextToExpire == nil {
+	if v.Subline == "" && v.NextToExpire == nil && len(v.UnreadableMounts) == 0 {
 		v.Subline = "No password has a future expiry date."
 	}
 
+	v.Frame = f.withDataTime(now, v.Mounts...)
 	v.Frame.Title = v.Headline
 	return v
 }
@@ -180,44 +180,49 @@ func (v *indexView) nameOnlyPodOnce(all []statusWithMount) {
 	}
 }
 
-// headline returns the page's heading, or "" if the mounts have no problem. If there are no integrations to show, it also returns a hint.
-func headline(s estate.Snapshot, all []statusWithMount, affected, signers, directories int) (first, then string) {
-	down := 0
-	for _, m := range s.Mounts {
-		if !m.Up && m.ReadFault != "" {
-			down++
+// emptyHeadline returns the heading and a hint for a page without integrations. Both are empty if there are integrations, or if only some
+// of the mounts can be read.
+func emptyHeadline(mounts []mountLine, all []statusWithMount) (first, then string) {
+	up := 0
+	failed := 0
+	for _, m := range mounts {
+		if m.Up {
+			up++
+		} else if m.Fault != "" {
+			failed++
 		}
 	}
 
 	switch {
-	case len(s.Mounts) == 0:
+	case len(all) > 0, up > 0 && failed > 0:
+		return "", ""
+	case len(mounts) == 0:
 		return "No mount is configured.", "Add the mounts of the engine under mounts in the agent's configuration, and reload it."
-	case len(all) == 0 && down > 0:
+	case failed > 0:
 		return "No mount can be read.", "The reasons are shown below."
-	case len(all) == 0 && !s.AllMountsEverRead():
+	case up < len(mounts):
 		return "The agent is reading the integrations.", "Reload this page in a moment."
-	case len(all) == 0:
-		return "There are no integrations yet.", "This page shows an integration as soon as it is written to the engine."
 	}
+	return "There are no integrations yet.", "This page shows an integration as soon as it is written to the engine."
+}
 
-	switch {
-	case affected > 0 && affected == len(all) && affected > 1:
-		first = "All " + formatInt(affected) + " integrations have problems."
+// problemHeadline returns a sentence that counts the integrations, signers or directories with a problem, or "" if there are none.
+func problemHeadline(all []statusWithMount, signers, directories int) string {
+	switch affected := countRows(all, needsAttention); {
+	case affected == len(all) && affected > 1:
+		return "All " + formatInt(affected) + " integrations have problems."
 	case affected > 0:
 		verb := " have problems."
 		if affected == 1 {
 			verb = " has a problem."
 		}
-		first = formatInt(affected) + " of " + count(len(all), "integration", "integrations") + verb
+		return formatInt(affected) + " of " + count(len(all), "integration", "integrations") + verb
 	case signers > 0:
-		first = count(signers, "signer has a problem.", "signers have problems.")
+		return count(signers, "signer has a problem.", "signers have problems.")
 	case directories > 0:
-		first = count(directories, "directory has a problem.", "directories have problems.")
-	case down > 0:
-		first = count(down, "mount cannot", "mounts cannot") + " be read."
+		return count(directories, "directory has a problem.", "directories have problems.")
 	}
-
-	return first, ""
+	return ""
 }
 
 // allClearHeadline returns the heading of a page without problems.
@@ -255,7 +260,7 @@ func assumedExpiryText(all []statusWithMount, now time.Time) string {
 }
 
 // nextExpiry returns the integration whose password expires next, or nil if no expiry is in the future.
-func nextExpiry(all []statusWithMount, now time.Time) *integrationLine {
+func nextExpiry(all []statusWithMount, q query, now time.Time) *integrationLine {
 	var next *statusWithMount
 	for i, r := range all {
 		if end := effectivePasswordExpiry(r, now); end != nil && now.Before(*end) && !r.ExpiresByPolicyOnly() && (next == nil || end.Before(*next.Expiry)) {
@@ -267,6 +272,6 @@ func nextExpiry(all []statusWithMount, now time.Time) *integrationLine {
 		return nil
 	}
 
-	l := integrationLineOf(*next, now)
+	l := integrationLineOf(*next, q, now)
 	return &l
 }

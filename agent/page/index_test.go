@@ -37,10 +37,12 @@ func TestHeadline(t *testing.T) {
 		"all in trouble":          {snapshotOf(pagetest.Mount(t, "m", nil, trouble, locked("ap"))), "All 2 integrations have problems."},
 		"a directory":             {snapshotOf(pagetest.Mount(t, "m", []fields{rejected}, pagetest.OK("a"))), "1 directory has a problem."},
 		"a mount that is down":    {snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("a")).WithReadFault("sealed")), "1 mount cannot be read."},
-		"trouble before mounts": {
-			snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("a"), trouble).WithReadFault("sealed")),
-			"1 of 2 integrations has a problem.",
+		"a mount beside a problem": {
+			snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("a"), trouble), estate.Mount{Path: "n"}.WithReadFault("sealed")),
+			"1 mount cannot be read. 1 of 2 integrations has a problem.",
 		},
+		"a mount beside an empty one":  {snapshotOf(pagetest.Mount(t, "m", nil), estate.Mount{Path: "n"}.WithReadFault("sealed")), "1 mount cannot be read."},
+		"a mount that is not read yet": {snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("a")), estate.Mount{Path: "n"}), "1 mount cannot be read."},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if got := indexViewOf(tt.snapshot).Headline; got != tt.want {

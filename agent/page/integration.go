@@ -25,14 +25,13 @@ type integrationView struct {
 	Standby           *accountCard
 	LifetimeChart     *timelineChart
 	ChecksChart       *timelineChart
-	MigrationAdvice   *migrationAdvice // nil if the engine does not support tokens
+	MigrationAdvice   *migrationAdvice // nil if the engine does not support tokens, or the mount cannot be read
 	Facts             []factPanel
 	LastRolesChange   fact // zero if no change of the user's roles is known
 	NoPassword        bool
 	History           []eventLine
 	// HistoryFault is the error message if the history could not be read.
 	HistoryFault string
-	Now          moment
 }
 
 // factPanel is a few facts under one heading.
@@ -60,10 +59,8 @@ type eventLine struct {
 func integrationOf(r statusWithMount, history historyResult, now time.Time, f frame) integrationView {
 	s := parseStatusDetails(r.Status)
 	v := integrationView{
-		Frame:         f,
-		Line:          integrationLineOf(r, now),
+		Line:          integrationLineOf(r, query{}, now),
 		Account:       accountOf(r, s, now),
-		Now:           momentAt(now, now),
 		Mount:         mountLines(estate.Snapshot{Mounts: []estate.Mount{*r.mount}}, now)[0],
 		LifetimeChart: lifetimeChartOf(r, history.events, now),
 		ChecksChart:   checkTimesChartOf(r, now),
@@ -83,7 +80,7 @@ func integrationOf(r statusWithMount, history historyResult, now time.Time, f fr
 	v.Facts = slices.DeleteFunc(v.Facts, func(p factPanel) bool { return len(p.Facts) == 0 })
 
 	// If the engine supports tokens, the page shows the next step of the move to them.
-	if r.Access != "" {
+	if r.Access != "" && r.mount.Up {
 		step := migrationAdviceOf(r, now, len(r.Usage.Readers))
 		repairComesFirst := r.RepairCommand != "" || needsAttention(r)
 		step.Action.IsSecondary = step.Action.IsSecondary || repairComesFirst
@@ -106,7 +103,11 @@ func integrationOf(r statusWithMount, history historyResult, now time.Time, f fr
 		v.MigrationAdvice.Action.IsSecondary = true // the command that repairs the standby account must be run before the migration's
 	}
 
+	v.Frame = f.withDataTime(now, v.Mount)
 	v.Frame.Title = r.Name + ": " + v.Line.Badge.Label
+	if !r.mount.Up {
+		v.Frame.Title = r.Name + ": " + vaultUnreadableTitle
+	}
 	return v
 }
 

@@ -59,7 +59,7 @@ func badgeOf(r statusWithMount) badge {
 	} else if r.Reason == account.ReasonExpiring && r.ExpiresByPolicyOnly() {
 		m.Label = "Near maximum age"
 	}
-	return m
+	return m.lastKnown(r.mount)
 }
 
 // disabledInVault is the badge label of an integration or signer that an operator has disabled.

@@ -162,7 +162,7 @@ func TestBadgeOfProblemDoesNotSayOK(t *testing.T) {
 		if reason == "of_tomorrow" {
 			state, severity = account.StateOK, account.SeverityWarning
 		}
-		badge := badgeOf(statusWithMount{Status: &estate.Status{State: state, Severity: severity, Reason: reason}})
+		badge := badgeOf(statusWithMount{Status: &estate.Status{State: state, Severity: severity, Reason: reason}, mount: &estate.Mount{Up: true}})
 		if severity != account.SeverityOK && strings.Contains(badge.Label, "OK") || strings.ContainsAny(badge.Label, ",_") {
 			t.Errorf("%s has the badge %q", reason, badge.Label)
 		}

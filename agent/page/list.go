@@ -86,7 +86,7 @@ func integrationListOf(s estate.Snapshot, all []statusWithMount, q query, now ti
 	}
 
 	for _, r := range chosen.rows {
-		shown := integrationLineOf(r, now)
+		shown := integrationLineOf(r, q, now)
 		if l.ShowsMigrationSteps {
 			shown.Step = migrationAdviceOf(r, now, maxReadersPerRow)
 		}

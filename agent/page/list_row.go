@@ -33,11 +33,11 @@ type rotationSummary struct {
 // overdueAfter is the delay after which a check counts as late rather than in progress.
 const overdueAfter = 10 * time.Minute
 
-func integrationLineOf(r statusWithMount, now time.Time) integrationLine {
+func integrationLineOf(r statusWithMount, q query, now time.Time) integrationLine {
 	return integrationLine{
 		Badge:         badgeOf(r),
 		Name:          r.Name,
-		Link:          pathOf(r.mount.Path, r.Name),
+		Link:          q.linkTo(pathOf(r.mount.Path, r.Name)),
 		Mount:         r.mount.Path,
 		Username:      r.Username,
 		Host:          oracle.Host(r.ServerURL),
@@ -46,19 +46,11 @@ func integrationLineOf(r statusWithMount, now time.Time) integrationLine {
 		RolesChanged:  r.RolesChange != nil,
 		Expiry:        expiryOf(r, now),
 		LastCheck:     momentOf(r.LastCheck, now),
-		CheckOverdue:  r.NextCheck != nil && now.Sub(*r.NextCheck) > overdueAfter,
+		CheckOverdue:  r.mount.Up && r.NextCheck != nil && now.Sub(*r.NextCheck) > overdueAfter,
 		Guard:         guardOf(r, now),
 		Rotation:      rotationSummaryOf(r, now),
-		StaleDataText: staleDataText(r, now),
+		StaleDataText: staleDataText(r.mount, now),
 	}
-}
-
-// staleDataText describes the age of the data if the mount cannot be read, and otherwise returns "".
-func staleDataText(r statusWithMount, now time.Time) string {
-	if r.mount.Up {
-		return ""
-	}
-	return "as of " + relative(r.mount.ReportGeneratedAt, now)
 }
 
 // isRotationUnderWay reports whether a rotation has begun and not ended.

@@ -95,32 +95,55 @@ func (p *pages) buildIndex(r *http.Request) (indexView, bool) {
 	}
 
 	q := readQuery(r.URL.Query())
-	return indexOf(p.source.Snapshot(), q, p.now(), p.frame(r, q.Refresh)), true
+	return indexOf(p.source.Snapshot(), q, p.now(), p.frame(r, q)), true
 }
 
 func (p *pages) integration(w http.ResponseWriter, r *http.Request) {
 	snapshot := p.source.Snapshot()
-	found, known := findIntegrationRow(snapshot, r.PathValue("path"))
-	if !known {
-		p.notFound(w, r)
+	path := r.PathValue("path")
+	f := p.frame(r, readQuery(r.URL.Query()))
+
+	if found, known := findIntegrationRow(snapshot, path); known {
+		view := integrationOf(found, p.readHistory(r.Context(), found), p.now(), f)
+		view.Receivers = receiverLabelsOf(snapshot.Notifications, *found.Status)
+		p.render(w, r, http.StatusOK, "integration", view)
 		return
 	}
 
-	ctx, cancel := context.WithTimeout(r.Context(), historyTimeout)
-	defer cancel()
+	// Only a mount that can be read shows that an integration does not exist.
+	if mount, found := unreadableMountOf(snapshot, path, p.now()); found {
+		f.Title = vaultUnreadableTitle
+		p.render(w, r, http.StatusServiceUnavailable, "unreadable", errorView{Frame: f, Mount: mount})
+		return
+	}
+	p.notFound(w, r)
+}
 
-	events, err := p.history.History(ctx, found.mount.Path, found.Name)
-	if err != nil {
-		p.log.Debug("failed to read integration history for the status page", "mount", found.mount.Path, "integration", found.Name, "error", err)
+// readHistory returns the events of an integration. It returns none while the mount cannot be read, because the page would wait for them
+// in vain, or draw the last state up to the present.
+func (p *pages) readHistory(ctx context.Context, r statusWithMount) historyResult {
+	if !r.mount.Up {
+		return historyResult{}
 	}
 
-	view := integrationOf(found, historyResult{events: events, fault: err}, p.now(), p.frame(r, readQuery(r.URL.Query()).Refresh))
-	view.Receivers = receiverLabelsOf(snapshot.Notifications, *found.Status)
-	p.render(w, r, http.StatusOK, "integration", view)
+	ctx, cancel := context.WithTimeout(ctx, historyTimeout)
+	defer cancel()
+
+	events, err := p.history.History(ctx, r.mount.Path, r.Name)
+	if err != nil {
+		p.log.Debug("failed to read integration history for the status page", "mount", r.mount.Path, "integration", r.Name, "error", err)
+	}
+	return historyResult{events: events, fault: err}
+}
+
+// errorView is the data for a page that has no integration to show.
+type errorView struct {
+	Frame frame
+	Mount mountLine // set if a mount cannot be read
 }
 
 func (p *pages) notFound(w http.ResponseWriter, r *http.Request) {
-	view := struct{ Frame frame }{p.frame(r, false)}
-	view.Frame.Title = "Not found"
-	p.render(w, r, http.StatusNotFound, "lost", view)
+	f := p.frame(r, readQuery(r.URL.Query()))
+	f.Title = "Not found"
+	p.render(w, r, http.StatusNotFound, "lost", errorView{Frame: f})
 }

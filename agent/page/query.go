@@ -158,6 +158,14 @@ func (q query) topOfPageLink() string {
 	return "?" + values.Encode()
 }
 
+// linkTo returns a link to another page, which refreshes itself if this one does.
+func (q query) linkTo(path string) string {
+	if q.Refresh {
+		return path + query{Refresh: true}.topOfPageLink()
+	}
+	return path
+}
+
 func (q query) sortText() string {
 	if q.Descending && q.Sort != byUrgency {
 		return descendingTag + string(q.Sort)

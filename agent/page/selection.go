@@ -60,15 +60,14 @@ type statusListPage struct {
 	pageCount  int // at least 1
 }
 
-// words returns the search words in lower case.
-func (q query) words() []string { return strings.Fields(strings.ToLower(q.SearchText)) }
-
 // filter returns the rows that match q.
 func (q query) filter(all []statusWithMount, now time.Time) []statusWithMount {
+	s := searchOf(q)
+	s.showsMounts = slices.ContainsFunc(all, func(r statusWithMount) bool { return r.mount != all[0].mount })
+
 	var kept []statusWithMount
-	words := q.words()
 	for _, r := range all {
-		if q.matches(r, words, now) {
+		if q.matches(r, now) && s.findsIntegration(r, now) {
 			kept = append(kept, r)
 		}
 	}
@@ -88,8 +87,8 @@ func selectStatusListPage(all []statusWithMount, q query, now time.Time) statusL
 	return chosen
 }
 
-// matches reports whether r passes the filters and contains all search words.
-func (q query) matches(r statusWithMount, words []string, now time.Time) bool {
+// matches reports whether r passes the filters of the menus.
+func (q query) matches(r statusWithMount, now time.Time) bool {
 	switch {
 	case q.State != "" && string(r.State) != q.State:
 		return false
@@ -97,31 +96,10 @@ func (q query) matches(r statusWithMount, words []string, now time.Time) bool {
 		return false
 	case q.Severity == severityAttention && !needsAttention(r):
 		return false
-	case q.Severity != "" && q.Severity != severityAttention && string(severityOf(r)) != q.Severity:
+	case q.Severity != "" && q.Severity != severityAttention && string(displayedSeverity(r)) != q.Severity:
 		return false
-	case !q.matchesMigrationStep(r, now):
-		return false
-	case len(words) == 0:
-		return true
 	}
-
-	fields := []string{
-		r.Name, r.Username, r.ServerURL, r.mount.Path, r.Policy, string(r.State), string(r.Reason),
-		r.Owner, r.Description, r.Directory, stateLabelOverride(r.Reason),
-	}
-	if r.Token != nil {
-		fields = append(fields, r.Token.Signer)
-	}
-
-	if q.MigrationStep != "" { // search the password's readers only in the migration view, because other views do not show them
-		for _, reader := range r.Usage.RecentReaders(now) {
-			fields = append(fields, reader.Name, reader.EntityID)
-		}
-	}
-
-	text := strings.ToLower(strings.Join(fields, "\n"))
-	isMissing := func(word string) bool { return !strings.Contains(text, word) && !r.hasKeyword(word) }
-	return !slices.ContainsFunc(words, isMissing)
+	return q.matchesMigrationStep(r, now)
 }
 
 func (q query) matchesSigner(l signerLine) bool {
@@ -143,18 +121,7 @@ func (q query) matchesSignerOrDirectory(mount string, severity tone, texts ...st
 	case q.Severity != "" && q.Severity != severityAttention && string(severity) != q.Severity:
 		return false
 	}
-	text := strings.ToLower(mount + "\n" + strings.Join(texts, "\n"))
-	return !slices.ContainsFunc(q.words(), func(word string) bool { return !strings.Contains(text, word) })
-}
-
-// Typed into the search box, these keywords select integrations whose scheduled rotation is off or whose roles changed.
-const (
-	keywordRotationOff = "rotation:off"
-	keywordRoles       = "roles:changed"
-)
-
-func (m statusWithMount) hasKeyword(word string) bool {
-	return (word == keywordRotationOff && m.RotationOff()) || (word == keywordRoles && m.RolesChange != nil)
+	return searchOf(q).finds(append(texts, mount), []string{string(severity)})
 }
 
 func (q query) matchesMigrationStep(r statusWithMount, now time.Time) bool {
@@ -166,7 +133,7 @@ func (q query) matchesMigrationStep(r statusWithMount, now time.Time) bool {
 	}
 
 	step := nextMigrationStep(r, now)
-	return string(step) == q.MigrationStep || (q.MigrationStep == stepUnfinished && step != estate.StepDone && step != estate.StepUnknown)
+	return string(step) == q.MigrationStep || (q.MigrationStep == stepUnfinished && step != estate.StepDone && r.Access != "")
 }
 
 // needsAttention reports whether r's severity is critical or warning, or is unknown while no check is scheduled.

@@ -193,7 +193,7 @@ func TestEachMatchIsOnExactlyOnePage(t *testing.T) {
 
 		for _, r := range all {
 			wanted := 0
-			if q.matches(r, nil, now) {
+			if q.matches(r, now) {
 				wanted = 1
 			}
 			if seen[r.Name] != wanted {

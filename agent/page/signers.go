@@ -32,8 +32,9 @@ func signersOf(mounts []mountLine, now time.Time) (lines []signerLine, inTrouble
 		for _, s := range m.mount.Signers {
 			standing := s.DisplayState(now)
 			severity := severities[s.Name]
+			mark := badge{Tone: toneOf("", severity), Label: signerStateLabel(standing), ScreenReaderText: string(severity)}
 			view := signerLine{
-				Badge:                 badge{Tone: toneOf("", severity), Label: signerStateLabel(standing), ScreenReaderText: string(severity)},
+				Badge:                 mark.lastKnown(&m.mount),
 				Name:                  s.Name,
 				Mount:                 m.Path,
 				Host:                  oracle.Host(s.URL),

@@ -64,6 +64,9 @@ func instructionFor(r statusWithMount, step estate.MigrationStep) migrationInstr
 	case estate.StepUnknown:
 	}
 
+	if !r.mount.Up {
+		return instruct("The next step is not known while the mount cannot be read.", command{}, docsSection{"docs/runbook/README.md", "Symptoms and alerts"})
+	}
 	return instruct("The engine of this mount is too old to support tokens.", command{}, docsSection{"docs/upgrade.md", "Upgrade the engine"})
 }
 

@@ -1,5 +1,7 @@
 package page
 
+import "slices"
+
 // severityTally is one section of the summary bar: the number of integrations that are critical, paused, OK and so on.
 type severityTally struct {
 	Tone  tone
@@ -29,7 +31,7 @@ func severityTalliesOf(all []statusWithMount, q query) []severityTally {
 
 	counts := map[tone]int{}
 	for _, r := range all {
-		counts[toneOf(r.State, severityOf(r))]++
+		counts[toneOf(r.State, displayedSeverity(r))]++
 	}
 
 	var tallies []severityTally
@@ -74,7 +76,7 @@ func integrationCountLinksOf(all []statusWithMount, q query) []integrationCountL
 	for _, kind := range []struct{ keyword, text string }{{keywordRotationOff, "not rotating yet"}, {keywordRoles, "with changed roles"}} {
 		n := 0
 		for _, r := range all {
-			if r.hasKeyword(kind.keyword) {
+			if slices.Contains(r.keywords(), kind.keyword) {
 				n++
 			}
 		}

@@ -65,7 +65,7 @@ const (
 	maxReaders         = 200
 )
 
-// migrationOf summarizes the migration to tokens. It returns nil if no engine supports tokens.
+// migrationOf summarizes the migration to tokens in the mounts that can be read. It returns nil if none of them supports tokens.
 func migrationOf(next passwordLoginsEndNotice, all []statusWithMount, q query, now time.Time) *migration {
 	counts := map[estate.MigrationStep]int{}
 	readers := map[readerID]int{}
@@ -74,7 +74,7 @@ func migrationOf(next passwordLoginsEndNotice, all []statusWithMount, q query, n
 	needed := 0
 	withToken := 0
 	for _, r := range all {
-		if r.Access == "" { // its engine does not support tokens
+		if r.Access == "" || !r.mount.Up { // without Access, its engine does not support tokens
 			continue
 		}
 

@@ -54,7 +54,9 @@ func TestEverythingIsReachableByKeyboard(t *testing.T) {
 				"Next", "Metrics",
 			},
 		},
-		"one": {"/integrations/oracle-financials/gl-prod", phone, []string{"All integrations", "80 older events", "Readiness"}},
+		"cards": {"/?size=25", display{width: 1024, height: 768}, []string{"See them by date", "State", "Rotation", "Next"}},
+		"phone": {"/?size=25&q=gl", phone, []string{"Show", "State", "Rotation", "gl-prod"}},
+		"one":   {"/integrations/oracle-financials/gl-prod", phone, []string{"All integrations", "80 older events", "Readiness"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			b := open(t, root, tt.path, tt.device)

@@ -124,6 +124,19 @@ func TestNoWordIsBrokenInBadge(t *testing.T) {
 	}
 }
 
+func TestNamesOfReadersAreLegibleOnPhone(t *testing.T) {
+	t.Parallel()
+	root := serve(t, moving(t))
+	b := newTab(t, root)
+	for _, path := range []string{"/", "/integrations/oracle-financials/fa-assets"} {
+		b.visit(t, path, display{width: 360, height: 800, phone: true})
+		lines := evaluate[[]int](t, b, "[...document.querySelectorAll('.reads bdi')].map(e => e.getClientRects().length)")
+		if len(lines) == 0 || slices.Max(lines) > 2 {
+			t.Errorf("%s: the names of the readers take %v lines", path, lines)
+		}
+	}
+}
+
 func TestClickSelectsWholeCommand(t *testing.T) {
 	t.Parallel()
 	const action = `read -rs P && printf %s "$P" | vault patch 'team  b/oracle-financials/integrations/gl-prod' password=- && echo '<done>'`

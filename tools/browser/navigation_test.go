@@ -93,7 +93,7 @@ func TestNavigationWorksWithoutJavaScript(t *testing.T) {
 
 	show(empty(t)) // the browser is slow to lay out a JSON report of 10,000 integrations
 	b.follow(t, chromedp.Click(link("Refresh it every minute")))
-	if got := evaluate[string](t, b, "document.querySelector('meta[http-equiv=refresh]').content"); got != "60" {
+	if got := evaluate[string](t, b, "document.querySelector('meta[http-equiv=refresh]').content"); !strings.HasPrefix(got, "60;") {
 		t.Errorf("it loads itself anew after %s", got)
 	}
 	b.follow(t, chromedp.Click(link("stop refreshing")))
@@ -102,4 +102,34 @@ func TestNavigationWorksWithoutJavaScript(t *testing.T) {
 		b.do(t, chromedp.Navigate(b.root+"/"))
 	}
 	b.checkClean(t)
+}
+
+func TestMenusDoNotMisleadAfterGoingBack(t *testing.T) {
+	t.Parallel()
+	const (
+		menusAreReset = "[...document.querySelectorAll('select')].every(e => e.value === '')"
+		hintIsShown   = "document.querySelector('.unapplied').checkVisibility()"
+	)
+
+	for name, tt := range map[string]struct{ meanwhile, want string }{
+		"from memory": {"true", menusAreReset + " !== " + hintIsShown},
+		// Chromium drops a page from memory if a message arrives for it.
+		"loaded again": {"!new BroadcastChannel('a').postMessage('')", menusAreReset + " && !" + hintIsShown},
+	} {
+		t.Run(name, func(t *testing.T) {
+			b := open(t, serve(t, moving(t)), "/?q=gl", desktop)
+			evaluate[bool](t, b, "window.channel = new BroadcastChannel('a'); channel.onmessage = () => {}; true")
+			for menu, choice := range map[string]string{"state": "locked", "severity": "critical", "step": "done"} {
+				b.do(t, chromedp.SetValue(chromedp.CSS("select[name="+menu+"]"), choice))
+			}
+			b.follow(t, chromedp.Click(chromedp.CSS(".filter button")))
+
+			evaluate[bool](t, b, tt.meanwhile)
+			evaluate[bool](t, b, "!setTimeout(() => history.back(), 300)")
+			b.await(t, "location.search === '?q=gl' && document.readyState === 'complete'")
+			if !evaluate[bool](t, b, "new Promise(r => setTimeout(r, 200)).then(() => "+tt.want+")") { // a form is restored after the load
+				t.Errorf("the menus are reset: %t, and the hint is shown: %t", evaluate[bool](t, b, menusAreReset), evaluate[bool](t, b, hintIsShown))
+			}
+		})
+	}
 }

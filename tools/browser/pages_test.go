@@ -61,6 +61,7 @@ func kinds() []kind {
 		{"pair", pagetest.Mixed, one + "gl-pair", []display{phone.withDark(true)}},
 		{"unproved", pagetest.Mixed, one + "new-entity", nil},
 		{"stale", pagetest.Mixed, "/integrations/team-b/oracle-financials/gl-test", nil},
+		{"unreadable", pagetest.Mixed, "/integrations/team-b/oracle-financials/" + missingName, []display{phone}},
 		{"silent", noHistory, one + "gl-prod", nil},
 		{"hostile", hostile, "/", nil},
 		{"hostile-one", hostile, pathOf("team/"+nasty, nasty), nil},

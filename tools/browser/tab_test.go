@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/chromedp/cdproto/audits"
 	"github.com/chromedp/cdproto/cdp"
@@ -174,6 +175,19 @@ func evaluate[T any](t testing.TB, b *tab, expression string) T {
 	}
 	return value
 }
+
+// await waits until an expression is true, also if the tab loads another page meanwhile.
+func (b *tab) await(t testing.TB, expression string) {
+	t.Helper()
+	for end := time.Now().Add(awaitTimeout); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
+		if met, err := chromedp.Run(b.ctx, chromedp.Evaluate[bool](expression)); err == nil && met {
+			return
+		}
+	}
+	t.Fatalf("at %s, this is still false: %s", evaluate[string](t, b, "location.href"), expression)
+}
+
+const awaitTimeout = 30 * time.Second
 
 func (b *tab) record(event any) {
 	b.mu.Lock()
