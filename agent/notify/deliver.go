@@ -13,7 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// sendTimeout limits one delivery. Receivers have shorter timeouts of their own.
+// sendTimeout limits one delivery over HTTP. Receivers have shorter timeouts of their own.
 const sendTimeout = 40 * time.Second
 
 // Run sends notifications until ctx ends. It then waits for all deliveries to stop, and up to storeTimeout for a final disk write.
@@ -150,11 +150,12 @@ func (n *Notifier) deliverMessage(ctx context.Context, to Destination, m receive
 		return q
 	}
 
+	began := clock.Monotonic()
 	err := n.send(ctx, to, m)
 	if ctx.Err() != nil && err != nil {
 		return q // cancellation is not a failure; the message stays pending
 	}
-	return n.recordDelivery(name, q, m, err)
+	return n.recordDelivery(name, q, m, began, err)
 }
 
 // waitForWake blocks until the wake channel fires, ctx ends or the duration has passed. A zero duration means no time limit.
@@ -174,13 +175,19 @@ func waitForWake(ctx context.Context, wake <-chan struct{}, wait time.Duration) 
 }
 
 func (n *Notifier) send(ctx context.Context, to Destination, m receiver.Message) error {
+	// A mail server may take minutes for each command, and the receiver limits each of these waits.
+	if to.Settings.Type == config.ReceiverEmail {
+		return to.Receiver.Send(ctx, m)
+	}
+
 	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
 	defer cancel()
 	return to.Receiver.Send(ctx, m)
 }
 
-// recordDelivery counts and logs the result of a delivery, and returns the updated retry state.
-func (n *Notifier) recordDelivery(name string, q retryState, m receiver.Message, err error) retryState {
+// recordDelivery counts and logs the result of a delivery, and returns the updated retry state. A failure counts from when the attempt
+// began, so that the minutes spent waiting for a server that hangs do not postpone the message to the other receivers.
+func (n *Notifier) recordDelivery(name string, q retryState, m receiver.Message, began time.Time, err error) retryState {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	log := n.options.Log.With("receiver", name)
@@ -198,7 +205,7 @@ func (n *Notifier) recordDelivery(name string, q retryState, m receiver.Message,
 	q, shouldLog := q.afterAttempt(m.ID, err, clock.Monotonic(), randomFraction())
 	if err != nil {
 		n.count(name, Failed, 1)
-		n.failures[name] = n.failures[name].afterFailedDelivery(err, clock.Monotonic())
+		n.failures[name] = n.failures[name].afterFailedDelivery(err, began)
 		if shouldLog {
 			log.Warn("notification not delivered; will retry", "id", m.ID, "error", err)
 		}

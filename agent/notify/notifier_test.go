@@ -296,7 +296,7 @@ func TestReceiverOutageDelaysNoOtherAndLosesNothing(t *testing.T) {
 
 		// Each message has its own backoff, so the order may change. But a resolution never comes before its incident.
 		late := ids(bad.messages())
-		want = append(want, fmt.Sprintf("receiver/hangs/%d", bad.began.Add(5*time.Minute+40*time.Second).Unix()))
+		want = append(want, fmt.Sprintf("receiver/hangs/%d", bad.began.Add(5*time.Minute).Unix()))
 		if slices.Index(late, want[2]) < slices.Index(late, want[0]) {
 			t.Errorf("an end overtook its trouble: %v", late)
 		}

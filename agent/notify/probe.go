@@ -40,9 +40,8 @@ func (p receiverProbeSchedule) capWaitAtNextProbe(wait time.Duration, now time.T
 
 // runProbe probes the named receiver and records the result. It returns the updated retry state.
 func (n *Notifier) runProbe(ctx context.Context, name string, p *receiverProbeSchedule, q retryState) retryState {
-	probeCtx, cancel := context.WithTimeout(ctx, sendTimeout)
-	defer cancel()
-	err := p.prober.Probe(probeCtx)
+	began := clock.Monotonic()
+	err := p.prober.Probe(ctx) // only a mail server's probe uses the network, and it limits its own waits
 	if ctx.Err() != nil {
 		return q
 	}
@@ -60,7 +59,7 @@ func (n *Notifier) runProbe(ctx context.Context, name string, p *receiverProbeSc
 		if refused, ok := errors.AsType[*receiver.RefusedError](err); ok && refused.RecipientsDeferred {
 			n.failures[name] = before.afterProbeDeferredByServer(err, now)
 		} else {
-			n.failures[name] = before.afterFailedDelivery(err, now)
+			n.failures[name] = before.afterFailedDelivery(err, began)
 		}
 		if shouldLog {
 			log.Warn("receiver test failed; will retry", "error", err)

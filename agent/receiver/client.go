@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	// timeout limits one request. It is long, because some receivers create a ticket before they answer. Timing out too early would
-	// cause a retry, and so a second ticket.
+	// timeout limits one HTTP request, and the wait for a connection to a mail server. It is long, because some receivers create a ticket
+	// before they answer. Timing out too early would cause a retry, and so a second ticket.
 	timeout = 30 * time.Second
 	// idleTimeout is short, because messages are usually too far apart to reuse a connection.
 	idleTimeout = 30 * time.Second

@@ -103,12 +103,9 @@ func (e *email) recipientsExcept(reached []string) []string {
 	return addresses
 }
 
-// deliver sends m with the receiver's credential and a time limit. It returns the recipients that the server accepted, and the server's
+// deliver sends m with the receiver's credential. It returns the recipients that the server accepted, and the server's
 // replies for the other recipients. The error is a *RefusedError if the server refused another step, such as the login.
 func (e *email) deliver(ctx context.Context, m outgoingMail) (reached []string, refused []*smtpReplyError, err error) {
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-
 	login, err := e.credential(ctx)
 	if err != nil {
 		return nil, nil, err

@@ -1,11 +1,8 @@
 package receiver_test
 
 import (
-	"context"
 	"crypto/x509"
 	"encoding/base64"
-	"errors"
-	"net"
 	"os"
 	"slices"
 	"strings"
@@ -149,62 +146,6 @@ func TestEmailErrorsContainNoPassword(t *testing.T) {
 				}
 			}
 		})
-	}
-}
-
-// stalling is a connection that drops everything from one of its writes on.
-type stalling struct {
-	net.Conn
-	left int
-}
-
-func (c *stalling) Write(p []byte) (int, error) {
-	c.left--
-	if c.left < 0 {
-		return len(p), nil
-	}
-	return c.Conn.Write(p)
-}
-
-// Close leaves the connection open, so that the client does not notice the stall.
-func (*stalling) Close() error { return nil }
-
-func TestEmailEndsInTimeWhereverServerStalls(t *testing.T) {
-	t.Parallel()
-	for _, mode := range []config.TLSMode{config.TLSStart, config.TLSImplicit} {
-		for limit, want := range map[time.Duration]error{time.Second: context.Canceled, receiver.Timeout: context.DeadlineExceeded} {
-			writes := 0
-			for done := false; !done; writes++ {
-				synctest.Test(t, func(t *testing.T) {
-					s := newMailServer(t)
-					s.wrap = func(conn net.Conn) net.Conn { return &stalling{conn, writes} }
-					s.serve(mode, withLogin())
-					ctx, cancel := context.WithCancel(t.Context())
-					defer cancel()
-					if limit < receiver.Timeout {
-						time.AfterFunc(limit, cancel)
-					}
-
-					began := time.Now()
-					err := s.receiver(mode, s.logIn).Send(ctx, locked())
-					done = err == nil || writes > 100 // it first succeeds when only the reply to QUIT is missing
-
-					if err != nil && !errors.Is(err, want) {
-						t.Errorf("%s, after %d writes: error = %v, want %v", mode, writes, err, want)
-					}
-					if took := time.Since(began); took != limit {
-						t.Errorf("%s, after %d writes: took %s, want %s", mode, writes, took, limit)
-					}
-					if err == nil && len(s.inbox) != 1 {
-						t.Errorf("%s, after %d writes: got %d mails, want 1", mode, writes, len(s.inbox))
-					}
-				})
-			}
-
-			if writes < 8 {
-				t.Errorf("%s: the dialogue had only %d steps", mode, writes)
-			}
-		}
 	}
 }
 

@@ -204,22 +204,30 @@ func TestTokenEndpointCanAskForADelay(t *testing.T) {
 	})
 }
 
-func TestTokenAndMailShareOneTimeLimit(t *testing.T) {
+func TestTokenAndMailHaveTheirOwnTimeLimits(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		m := newTenant(t)
-		m.replies = map[string]string{"AUTH": "235-never ends"}
-		m.answer = func(w http.ResponseWriter, _ *http.Request) {
-			time.Sleep(receiver.Timeout / 2)
-			w.Header().Set("Content-Type", "application/json")
-			fmt.Fprintf(w, `{"access_token":%q}`, m.issue(mailScope))
-		}
+	for tokenTime, want := range map[time.Duration]time.Duration{20 * time.Second: 20*time.Second + 5*time.Minute, time.Hour: receiver.Timeout} {
+		synctest.Test(t, func(t *testing.T) {
+			m := newTenant(t)
+			m.replies = map[string]string{"AUTH": "235-never ends"}
+			m.answer = func(w http.ResponseWriter, r *http.Request) {
+				select {
+				case <-time.After(tokenTime):
+				case <-r.Context().Done():
+				case <-t.Context().Done():
+				}
+				w.Header().Set("Content-Type", "application/json")
+				fmt.Fprintf(w, `{"access_token":%q}`, m.issue(mailScope))
+			}
 
-		start := time.Now()
-		if err := m.receiver().Send(t.Context(), locked()); !errors.Is(err, context.DeadlineExceeded) || time.Since(start) != receiver.Timeout {
-			t.Errorf("%v after %s", err, time.Since(start))
-		}
-	})
+			start := time.Now()
+			err := m.receiver().Send(t.Context(), locked())
+
+			if took := time.Since(start); !errors.Is(err, context.DeadlineExceeded) || took != want {
+				t.Errorf("with a token after %s: got %v after %s, want a timeout after %s", tokenTime, err, took, want)
+			}
+		})
+	}
 }
 
 func TestTokenIsSentOnlyOverVerifiedTLSToAServerThatTakesIt(t *testing.T) {

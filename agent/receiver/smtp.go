@@ -17,9 +17,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
-// maxReplyBytes limits what is read from a mail server during one delivery.
-const maxReplyBytes = 1 << 20
-
 // smtpServer delivers messages to one mail server. It uses the low-level smtp.Client of go-mail, because the high-level mail.Client sends
 // nothing if one recipient is refused, and ignores its context once it is connected.
 type smtpServer struct {
@@ -48,33 +45,29 @@ type outgoingMail struct {
 	content io.WriterTo // nil to test the delivery without sending a message
 }
 
-// limitedConn is a connection from which only a limited number of bytes can be read.
-type limitedConn struct {
-	net.Conn
-	reader io.Reader
-}
-
-func (c limitedConn) Read(p []byte) (int, error) { return c.reader.Read(p) }
-
 // deliver sends one message. It returns the recipients for whom the server accepted the message, and the server's replies for the refused
 // recipients. After an error both lists are empty. The error is a *smtpReplyError if the server refused a step. If m has no content, deliver
 // ends the session before DATA, and returns the recipients that the server accepted.
 func (s smtpServer) deliver(ctx context.Context, login smtpCredential, m outgoingMail) (reached []string, refused []*smtpReplyError, err error) {
-	conn, err := s.dial(ctx, "tcp", s.address)
+	dialCtx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	conn, err := s.dial(dialCtx, "tcp", s.address)
 	if err != nil {
 		return nil, nil, transportError(err)
 	}
 	defer func() { _ = conn.Close() }()
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })() // interrupts the step that is waiting
 
-	d := &smtpSession{smtpServer: s, smtpCredential: login}
-	if err := d.open(ctx, limitedConn{conn, io.LimitReader(conn, maxReplyBytes)}); err != nil {
+	d := &smtpSession{smtpServer: s, smtpCredential: login, conn: newLimitedConn(conn)}
+	if err := d.open(ctx); err != nil {
 		return nil, nil, d.explain(ctx, err)
 	}
 	reached, refused, err = d.transfer(m)
 	if err != nil {
 		return nil, nil, d.explain(ctx, err)
 	}
+
+	d.conn.replyTimeout = quitTimeout
 	_ = d.client.Quit() // the server has already taken the message
 	return reached, refused, nil
 }
@@ -83,12 +76,14 @@ func (s smtpServer) deliver(ctx context.Context, login smtpCredential, m outgoin
 type smtpSession struct {
 	smtpServer
 	smtpCredential
+	conn   *limitedConn
 	client *smtp.Client
 	step   smtpStep // the step in progress
 }
 
 // open greets the server, starts TLS and logs in.
-func (s *smtpSession) open(ctx context.Context, conn net.Conn) (err error) {
+func (s *smtpSession) open(ctx context.Context) (err error) {
+	var conn net.Conn = s.conn
 	if s.mode == config.TLSImplicit {
 		s.step = stepTLS
 		encrypted := tls.Client(conn, s.tls)
@@ -177,6 +172,8 @@ func (s *smtpSession) transfer(m outgoingMail) (reached []string, refused []*smt
 	if err != nil {
 		return nil, nil, err
 	}
+
+	s.conn.replyTimeout = messageTimeout
 	if _, err := m.content.WriteTo(body); err != nil {
 		return nil, nil, err
 	}

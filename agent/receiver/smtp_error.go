@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/textproto"
+	"os"
 	"regexp"
 	"strconv"
 	"strings"
@@ -80,15 +81,21 @@ func (s *smtpSession) explain(ctx context.Context, err error) error {
 		notTLS  tls.RecordHeaderError
 		invalid *tls.CertificateVerificationError
 	)
+	timedOut := errors.Is(err, os.ErrDeadlineExceeded) || errors.Is(ctx.Err(), context.DeadlineExceeded)
 
 	switch {
 	case errors.As(err, &refused):
 		return refused
 	case errors.As(err, &reply):
 		return s.replyError(reply)
-	case errors.Is(ctx.Err(), context.DeadlineExceeded) && s.step == stepGreeting && s.mode != config.TLSImplicit:
+	case timedOut && s.step == stepGreeting && s.mode != config.TLSImplicit:
 		return fmt.Errorf("the mail server sent no greeting in time; if its port expects TLS from the start, as 465 does, "+
 			"set tls to implicit: %w", context.DeadlineExceeded)
+	case timedOut && s.step == stepMessage:
+		return fmt.Errorf("the mail server did not confirm the message in time, but may deliver it, so a retry may send a copy: "+
+			"ask the server's administrator why it is slow: %w", context.DeadlineExceeded)
+	case timedOut:
+		return transportError(context.DeadlineExceeded)
 	case ctx.Err() != nil:
 		return transportError(ctx.Err())
 	case errors.As(err, &notTLS) && s.mode == config.TLSImplicit:

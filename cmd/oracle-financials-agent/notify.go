@@ -19,8 +19,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// testTime is the default time limit of the "notify test" command, which tries all receivers concurrently.
-const testTime = 40 * time.Second
+// slowTestTime is how long "notify test" waits for a mail server before it says why it is still running.
+const slowTestTime = 20 * time.Second
 
 func notifyCommand(s *settings) *cobra.Command {
 	cmd := &cobra.Command{
@@ -40,7 +40,8 @@ file. notify test shows whether they arrive.`,
 		Short: "Send each configured receiver a test message",
 		Long: `Sends a test message to the named receivers, or to all configured receivers. Quiet hours do not
 apply. Run it as the agent's user, which can read the receivers' secrets. The command does not
-connect to Vault, and it leaves no record.
+connect to Vault, and it leaves no record. Like the daemon, it waits minutes for a slow mail server,
+unless --timeout is shorter.
 
 The exit code is 0 if every receiver accepted the message, and 3 if one did not.`,
 		Example: `  oracle-financials-agent notify test --config /etc/oracle-financials-agent/agent.yaml
@@ -69,19 +70,18 @@ func (s *settings) notifyTest(ctx context.Context, names []string) error {
 		return err
 	}
 
-	limit := testTime
+	// Without --timeout, the receivers' own limits apply, so that the result is the one that the daemon would get.
 	if s.timeout > 0 {
-		limit = s.timeout
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, s.timeout)
+		defer cancel()
 	}
-
-	ctx, cancel := context.WithTimeout(ctx, limit)
-	defer cancel()
 
 	deliveries := output.ReceiverTestResults{All: make([]output.ReceiverTestResult, len(chosen)), Now: clock.Now()}
 	message := notify.TestMessage(deliveries.Now)
 	var senders sync.WaitGroup
 	for i, to := range chosen {
-		senders.Go(func() { deliveries.All[i] = tryReceiver(ctx, to, message) })
+		senders.Go(func() { deliveries.All[i] = s.tryReceiver(ctx, to, message) })
 	}
 
 	senders.Wait()
@@ -117,7 +117,14 @@ func receiverNames(all []config.Receiver) []string {
 }
 
 // tryReceiver sends one message, without a retry.
-func tryReceiver(ctx context.Context, to config.Receiver, message receiver.Message) output.ReceiverTestResult {
+func (s *settings) tryReceiver(ctx context.Context, to config.Receiver, message receiver.Message) output.ReceiverTestResult {
+	if to.Type == config.ReceiverEmail {
+		notice := time.AfterFunc(slowTestTime, func() {
+			s.warn("Still waiting for the mail server of %s, which may take minutes. Check that tls fits its port: 465 needs implicit.", to.Name)
+		})
+		defer notice.Stop()
+	}
+
 	tried := output.ReceiverTestResult{Receiver: to.Name, Type: string(to.Type), Delivered: true}
 	made, err := receiver.New(to, receiver.NewClient())
 	if err == nil {

@@ -1,0 +1,49 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/agent/output"
+)
+
+// Without either, the command would wait five minutes for the greeting.
+func TestTimeoutOrInterruptEndsTheWaitForAMailServer(t *testing.T) {
+	t.Parallel()
+	silent, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer silent.Close()
+
+	config := filepath.Join(t.TempDir(), "agent.yaml")
+	text := fmt.Sprintf("state_dir: ./state\nreceivers:\n  - {name: ops, type: email, smtp_server: %q, from: a@example.com, to: [b@example.com]}\n",
+		silent.Addr())
+	if err := os.WriteFile(config, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	for _, flags := range [][]string{{"--timeout", "100ms"}, nil} {
+		ctx, interrupt := context.WithCancel(t.Context())
+		if flags == nil {
+			time.AfterFunc(100*time.Millisecond, interrupt)
+		}
+		var stdout strings.Builder
+
+		began := time.Now()
+		args := append([]string{"notify", "test", "--config", config}, flags...)
+		code := run(ctx, args, process{environ: func(string) string { return "" }, in: os.Stdin, out: &stdout, err: io.Discard})
+		interrupt()
+
+		if took := time.Since(began); code == output.ExitOK || took > time.Minute || !strings.Contains(stdout.String(), "not delivered") {
+			t.Errorf("with %q: got the exit code %d and %q after %s, want a failed delivery at once", flags, code, stdout.String(), took)
+		}
+	}
+}
