@@ -2,12 +2,12 @@ package receiver
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
-	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
@@ -23,9 +23,10 @@ type payload struct {
 
 // requestFormat describes the requests for one type of receiver.
 type requestFormat struct {
-	path            string // optional suffix of the URL
-	secretFile      string // optional file with the secret for the encode function
-	rejectionAdvice string // what the operator should do after a permanent refusal
+	path            string            // optional suffix of the URL
+	secretFile      string            // optional file with the secret for the encode function
+	rejectionAdvice string            // what the operator should do after a permanent refusal
+	adviceByReason  map[string]string // optional; replaces rejectionAdvice if the body of the refusal is one of the keys
 	encode          func(m Message, key secret.Value, now time.Time) (payload, error)
 
 	checkSecret func(secret.Value) error // optional; returns an error if the content of secretFile is unusable
@@ -43,6 +44,7 @@ func formatOf(cfg config.Receiver) (requestFormat, error) {
 	case config.ReceiverSlack:
 		return requestFormat{
 			encode:          encodeSlack,
+			adviceByReason:  slackAdviceByReason(),
 			rejectionAdvice: "create a new incoming webhook in Slack, and write its address into the file that url_file names",
 		}, nil
 	case config.ReceiverTeams:
@@ -175,8 +177,9 @@ func (r *httpReceiver) post(ctx context.Context, address, key secret.Value, p pa
 	}
 
 	message := ""
-	if !strings.Contains(response.Header.Get("Content-Type"), "html") { // do not quote HTML, which is usually a proxy's error page
+	if !isWebPage(answer) { // do not quote HTML, which is usually a proxy's error page
 		message = excerptUnlessSecret(string(answer), r.secretsToHide(address, key))
 	}
-	return responseError(response.StatusCode, response.Header, message, r.format.rejectionAdvice, clock.Now())
+	advice := cmp.Or(r.format.adviceByReason[message], r.format.rejectionAdvice)
+	return responseError(response.StatusCode, response.Header, message, advice, clock.Now())
 }

@@ -146,3 +146,25 @@ func slackEscaped(text string, limit int) string {
 
 	return escaped.String()
 }
+
+// slackAdviceByReason returns the advice for those of Slack's one-word reasons that do not just mean that the webhook is gone.
+func slackAdviceByReason() map[string]string {
+	const (
+		replaceAddress = "and write its address into the file that url_file names"
+		otherChannel   = "create an incoming webhook for another channel, " + replaceAddress
+		reportFault    = "Slack cannot read this message, which a new webhook would not change, so report this as a fault of the agent"
+	)
+	return map[string]string{
+		"channel_is_archived":               "unarchive the channel in Slack, or " + otherChannel,
+		"channel_not_found":                 otherChannel,
+		"action_prohibited":                 "ask an administrator of the Slack workspace to lift the restriction on this webhook",
+		"posting_to_general_channel_denied": "ask an administrator of the Slack workspace to let the webhook's creator post there, or " + otherChannel,
+		"team_disabled":                     "create an incoming webhook in a Slack workspace that is active, " + replaceAddress,
+		"invalid_payload":                   reportFault,
+		"invalid_blocks":                    reportFault,
+		"invalid_blocks_format":             reportFault,
+		"invalid_attachments":               reportFault,
+		"too_many_attachments":              reportFault,
+		"no_text":                           reportFault,
+	}
+}
