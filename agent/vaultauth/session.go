@@ -42,6 +42,7 @@ type Session struct {
 // token is a Vault token with its lifetime.
 type token struct {
 	value             secret.Value // zero if a Vault Agent or Vault Proxy adds its own token
+	loginAt           time.Time
 	renewable         bool
 	initialTTLSeconds int // TTL in seconds at the login, or 0 if unlimited or unknown
 	expiry            time.Time
@@ -77,7 +78,7 @@ func NewWithTransport(cfg config.Vault, logger hclog.Logger, wrap func(http.Roun
 		return nil, err
 	}
 
-	return &Session{
+	s := &Session{
 		log:             logger,
 		method:          chosen,
 		client:          client,
@@ -87,7 +88,9 @@ func NewWithTransport(cfg config.Vault, logger hclog.Logger, wrap func(http.Roun
 		noTokenErr:      errNoLogin,
 		envNote:         envNote,
 		pacer:           NewPacer(0, nil),
-	}, nil
+	}
+	s.retryDenialsOfNewToken()
+	return s, nil
 }
 
 // SetQuotaWait makes Login and RevokeToken wait for up to maxWait if a rate limit quota refuses them. Run needs no such wait, because it
@@ -166,6 +169,7 @@ func (s *Session) Login(ctx context.Context) error {
 
 	current := &token{
 		value:             secret.New(response.Auth.ClientToken),
+		loginAt:           now,
 		renewable:         response.Auth.Renewable,
 		initialTTLSeconds: response.Auth.LeaseDuration,
 	}

@@ -40,6 +40,7 @@ type fakeVault struct {
 	batch      bool   // new tokens cannot be renewed
 	echo       bool   // errors repeat the whole request
 	ttl, max   time.Duration
+	lag        time.Duration // how long a new token is unknown, as at a standby node
 
 	secretID  string
 	lockout   lockout
@@ -160,7 +161,7 @@ func (v *fakeVault) RoundTrip(r *http.Request) (*http.Response, error) {
 func (v *fakeVault) route(r *http.Request, req request) *http.Response {
 	token := r.Header.Get("X-Vault-Token")
 	held := v.tokens[token]
-	if held != nil && !req.at.Before(held.end) {
+	if held != nil && (!req.at.Before(held.end) || req.at.Sub(held.created) < v.lag) {
 		held = nil
 	}
 
