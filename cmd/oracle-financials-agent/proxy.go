@@ -1,9 +1,11 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -16,7 +18,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/vaultauth"
 )
 
-// firstReadTime is the timeout for a proxy's first read of its credential. That read detects a wrong configuration at startup.
+// firstReadTime is the default timeout for a proxy's login and the first read of its credential. That read detects a wrong configuration at
+// startup.
 const firstReadTime = time.Minute
 
 func proxyCommand(s *settings) *cobra.Command {
@@ -36,7 +39,8 @@ On an address for other machines, the proxy starts only with one of these logins
 --login none.
 
 If the configuration file has an entry for this integration under proxies, the proxy uses its
-settings. Flags override them.`,
+settings. Flags override them. --timeout limits only the start, which waits for up to a minute if a
+rate limit quota of Vault refuses it.`,
 		Example: `  oracle-financials-agent proxy gl-prod
   oracle-financials-agent proxy gl-prod --listen unix:/run/gl-prod.sock
   oracle-financials-agent proxy gl-prod --listen 0.0.0.0:9721 --login connector --web-config-file web.yaml`,
@@ -83,7 +87,7 @@ func (s *settings) proxy(ctx context.Context, p config.Proxy) error {
 
 	limitGarbage()
 	log := s.logger(loaded)
-	session, err := vaultauth.New(loaded.Vault, log.Named("login"))
+	session, err := vaultauth.NewWithTransport(loaded.Vault, log.Named("login"), s.proc.wrap)
 	if err != nil {
 		return err
 	}
@@ -99,18 +103,27 @@ func (s *settings) proxy(ctx context.Context, p config.Proxy) error {
 	}
 	defer server.Close()
 
-	if err := session.Login(ctx); err != nil {
+	limit := firstReadTime
+	if s.timeout > 0 {
+		limit = s.timeout
+	}
+	startup, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+
+	onPause := sync.OnceFunc(func() { log.Warn("a rate limit quota of Vault delays the start of the proxy") })
+	session.SetQuotaWait(limit, onPause)
+	if err := session.Login(startup); err != nil {
 		return err
 	}
 	defer session.RevokeToken(context.WithoutCancel(ctx))
 
-	// Unlike a proxy of the daemon, this one does not start without a credential.
-	firstRead, cancel := context.WithTimeout(ctx, firstReadTime)
-	defer cancel()
-
-	if err := server.CheckVaultAccess(firstRead); err != nil {
+	// Unlike a proxy of the daemon, this one does not start without a credential. Only its first reads wait for a quota. Later it takes a
+	// refusal for an outage, and keeps using its credential.
+	vault.pacer.Store(vaultauth.NewPacer(limit, onPause))
+	if err := untilReady(startup, server, vaultauth.IsQuota); err != nil {
 		return err
 	}
+	vault.pacer.Store(nil)
 
 	ctx, end := context.WithCancel(ctx)
 	defer end()
@@ -180,7 +193,11 @@ func openProxies(
 		opened[name] = append(opened[name], server)
 		parts = append(parts, func(ctx context.Context) error {
 			go func() {
-				if err := untilReady(ctx, server); err != nil && ctx.Err() == nil {
+				first, cancel := context.WithTimeout(ctx, firstReadTime)
+				defer cancel()
+
+				anyError := func(error) bool { return true } // the daemon may not have logged in to Vault yet
+				if err := untilReady(first, server, anyError); err != nil && ctx.Err() == nil {
 					log.Warn("proxy has no credential yet; applications get an error response", "error", err)
 				}
 			}()
@@ -192,19 +209,22 @@ func openProxies(
 	return parts, nil
 }
 
-// untilReady retries server.Ready for up to firstReadTime, because the daemon may not have logged in to Vault yet.
-func untilReady(ctx context.Context, server *proxy.Server) error {
-	first, cancel := context.WithTimeout(ctx, firstReadTime)
-	defer cancel()
-
+// untilReady repeats server.CheckVaultAccess while it fails with an error that mayPass accepts. When ctx ends, it returns the last such error.
+func untilReady(ctx context.Context, server *proxy.Server, mayPass func(error) bool) error {
+	var last error
 	for {
-		err := server.CheckVaultAccess(first)
-		if err == nil {
-			return nil
-		}
-		select {
-		case <-first.Done():
+		err := server.CheckVaultAccess(ctx)
+		switch {
+		case err != nil && ctx.Err() != nil:
+			return cmp.Or(last, err) // an attempt that was cut short does not name the cause
+		case err == nil || !mayPass(err):
 			return err
+		}
+
+		last = err
+		select {
+		case <-ctx.Done():
+			return last
 		case <-time.After(time.Second):
 		}
 	}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
@@ -18,6 +19,7 @@ import (
 // sessionReader reads from Vault for the proxies. It uses the latest session, because a configuration reload can replace the session.
 type sessionReader struct {
 	session atomic.Pointer[vaultauth.Session]
+	pacer   atomic.Pointer[vaultauth.Pacer] // nil unless reads wait for a rate limit quota
 }
 
 // ReadWithContext implements client.Vault.
@@ -40,7 +42,12 @@ func (l *sessionReader) ReadWithDataWithContext(ctx context.Context, path string
 		return nil, err
 	}
 
-	answer, err := client.Read(ctx, vault.Logical(), path, arguments)
+	var answer *api.Secret
+	err = cmp.Or(l.pacer.Load(), vaultauth.NewPacer(0, nil)).Do(ctx, func() (err error) {
+		answer, err = client.Read(ctx, vault.Logical(), path, arguments)
+		return err
+	})
+
 	var refused *api.ResponseError
 	if errors.As(err, &refused) && isDenial(refused) && client.IsWithdrawn(err) {
 		session.ReportForbidden()
