@@ -115,16 +115,15 @@ func (c *passwordChange) askPasswordSetDate(ctx context.Context) (time.Time, err
 	}
 }
 
-// parseDate parses "today", "now", a date or an RFC 3339 time, and reports whether text is valid. A time up to 14 hours ahead is valid,
-// because that date has begun in some time zone, but the result is never later than now.
+// parseDate parses "today", "now", a date or an RFC 3339 time, and reports whether text is valid. A time that has come only east of UTC
+// is valid, but the result is never later than now.
 func parseDate(text string, now time.Time) (time.Time, bool) {
-	const earliestZone = 14 * time.Hour
 	text = strings.TrimSpace(text)
 	if strings.EqualFold(text, "today") || strings.EqualFold(text, "now") {
 		return now, true
 	}
 	for _, layout := range []string{"2006-1-2", time.RFC3339} {
-		if set, err := time.Parse(layout, text); err == nil && set.Year() >= 2000 && set.Before(now.Add(earliestZone)) {
+		if set, err := time.Parse(layout, text); err == nil && set.Year() >= 2000 && (!set.After(now) || clock.AheadByZone(set, now)) {
 			return clock.Earlier(set, now), true
 		}
 	}

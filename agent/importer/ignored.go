@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
@@ -56,5 +57,8 @@ func (u User) hasOtherPasswordDate(s estate.Status) bool {
 	if !isCurrent || known || s.PasswordRefused || s.PasswordSet == nil || u.get(fieldDate) == "" {
 		return false
 	}
-	return u.get(fieldDate) != clock.Stamp(*s.PasswordSet)
+
+	// A date from east of UTC may have been stored as the time of an earlier import.
+	stated, err := time.Parse(time.RFC3339, u.get(fieldDate))
+	return err == nil && !stated.Equal(*s.PasswordSet) && !clock.AheadByZone(stated, *s.PasswordSet)
 }

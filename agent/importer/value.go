@@ -15,6 +15,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -142,10 +143,10 @@ var (
 // parseDate converts a date with an optional time to RFC 3339. Without an offset the time is UTC.
 func (o Options) parseDate(text string) (string, error) {
 	text = strings.ToUpper(strings.Join(strings.Fields(norm.NFKC.String(text)), " "))
-	clock := "0:00"
+	hour := "0:00"
 	if m := timeOfDay.FindStringSubmatch(text); m != nil {
 		text = strings.TrimSuffix(text, m[0])
-		clock = strings.ReplaceAll(m[1], " ", "")
+		hour = strings.ReplaceAll(m[1], " ", "")
 	}
 
 	day, err := o.parseDay(text)
@@ -160,14 +161,15 @@ func (o Options) parseDate(text string) (string, error) {
 		}
 	}
 
-	at, err := parseAny(day.Format(time.DateOnly)+" "+clock, layouts...)
+	at, err := parseAny(day.Format(time.DateOnly)+" "+hour, layouts...)
 	switch {
 	case err != nil || at.Year() < 1980: // an empty date appears as 1899 or 1900 in spreadsheets, and as 1970 elsewhere
 		return "", errDate
-	case at.After(o.Now.Add(14 * time.Hour)): // time zones are at most 14 hours ahead of UTC
-		return "", errors.New("is in the future: give the date on which the password was set, not its expiry")
-	case at.After(o.Now):
+	case clock.DateBegunEarly(at, o.Now): // sent as it is, so that the engine recognises it in a repeated import
+	case clock.AheadByZone(at, o.Now):
 		at = o.Now
+	case at.After(o.Now):
+		return "", errors.New("is in the future: give the date on which the password was set, not its expiry")
 	}
 
 	return at.UTC().Format(time.RFC3339), nil

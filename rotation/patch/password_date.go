@@ -35,7 +35,7 @@ func newPasswordDateInput(old store.PasswordsEntry, password secret.Stored, othe
 // addTo returns r with the date that the operator has stated, or an error if that date is in the future. The argument field names the
 // secret in the error: "password" or "client_secret".
 func (p StatedDate) addTo(r account.PasswordDateInput, field string, now time.Time) (account.PasswordDateInput, error) {
-	r.StatedSetAt = p.Value
+	r = withStatedSetAt(r, p.Value, now)
 	r.ResetToNow = p.Null
 	r.ChangesOnlyDate = p.IsOnlyFieldSent
 	if r.StatedSetAt.After(now.Add(clockSkew)) {
@@ -44,6 +44,32 @@ func (p StatedDate) addTo(r account.PasswordDateInput, field string, now time.Ti
 			field, clock.Stamp(now), strings.ReplaceAll(field, "_", " "))
 	}
 	return r, nil
+}
+
+// withStatedSetAt returns r with the time that the stated date stands for. East of UTC, today's date may not have begun in UTC, and then stands
+// for now. A write that repeats such a date, even years later, must yield that same time. Otherwise it would move the stored date, or pass
+// for the date of a newer password.
+func withStatedSetAt(r account.PasswordDateInput, stated, now time.Time) account.PasswordDateInput {
+	// A recent date may well be that of a second password on the same day.
+	recent := now.Sub(stated) < account.Day
+	matchesStored := clock.DateBegunEarly(stated, r.Stored.SetAt)
+
+	switch {
+	case matchesStored && r.RelationToStored == account.SamePassword:
+		r.StatedSetAt = r.Stored.SetAt
+		if r.Stored.Source == account.DateAssumed { // the operator has now confirmed the day
+			r.Stored.Source = account.DateFromOperator
+		}
+	case matchesStored && !recent:
+		r.StatedSetAt = r.Stored.SetAt
+	case clock.DateBegunEarly(stated, r.PreviousSetAt) && !recent && !stated.Equal(r.Stored.SetAt):
+		r.StatedSetAt = r.PreviousSetAt
+	case clock.DateBegunEarly(stated, now):
+		r.StatedSetAt = now
+	default:
+		r.StatedSetAt = stated
+	}
+	return r
 }
 
 // previousSetAtAfterWrite returns the PreviousSetAt of an entry after a write, which is normally carried. But carried is zero after a write
