@@ -97,6 +97,9 @@ func TestSecondPasswordOfADayEastOfUTCGetsItsOwnTime(t *testing.T) {
 				mounttest.AssertFields(t, write, m.Read("integrations/gl"), want)
 				m.Advance(2 * account.Day)
 			}
+
+			m.Patch("integrations/gl", map[string]any{"password_set_time": today})
+			mounttest.AssertFields(t, "only the date", m.Read("integrations/gl"), want)
 		})
 	}
 }

@@ -154,15 +154,17 @@ func delayedServer(t *testing.T, delays delayed) *mailServer {
 	return s
 }
 
-// notifyOfLocks runs a notifier until the test ends. It reports one incident to the servers "slow" and "other".
-func notifyOfLocks(t *testing.T, slow, other *mailServer) *notify.Notifier {
+// twelveLocks returns a snapshot that causes one message.
+func twelveLocks() *estate.Snapshot { return twelve(account.StateLocked, account.SeverityCritical) }
+
+// startNotifier reports on snapshot to the two servers, until the test ends.
+func startNotifier(t *testing.T, snapshot *estate.Snapshot, slow, other *mailServer) *notify.Notifier {
 	t.Helper()
 	var all []notify.Destination
 	for name, s := range map[string]*mailServer{"slow": slow, "other": other} {
 		cfg := config.Receiver{Name: name, Type: config.ReceiverEmail, MinSeverity: account.SeverityWarning}
 		all = append(all, notify.Destination{Settings: cfg, Receiver: s.receiver(config.TLSNone)})
 	}
-	snapshot := twelve(account.StateLocked, account.SeverityCritical)
 	options := notify.Options{Source: func() estate.Snapshot { return *snapshot }, Disk: notify.NopDisk{}, Log: hclog.NewNullLogger()}
 	notifier, err := notify.New(options, all)
 	if err != nil {
@@ -189,7 +191,7 @@ func TestSlowMailServerGetsOneCopy(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		slow := delayedServer(t, delayed{reply: 4 * time.Minute, confirmation: 9 * time.Minute})
 		other := delayedServer(t, delayed{})
-		notifier := notifyOfLocks(t, slow, other)
+		notifier := startNotifier(t, twelveLocks(), slow, other)
 
 		time.Sleep(time.Second)
 		if len(other.inbox) != 1 {
@@ -222,7 +224,7 @@ func TestOthersAreToldOfMailServerThatHangs(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				other := delayedServer(t, delayed{})
-				notifyOfLocks(t, delayedServer(t, test.delays), other)
+				startNotifier(t, twelveLocks(), delayedServer(t, test.delays), other)
 
 				time.Sleep(test.within)
 
@@ -232,4 +234,18 @@ func TestOthersAreToldOfMailServerThatHangs(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestOthersAreToldOfMailServerThatHangsInItsTest(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		other := delayedServer(t, delayed{})
+		startNotifier(t, twelve(account.StateOK, account.SeverityOK), delayedServer(t, delayed{reply: account.Day}), other)
+
+		time.Sleep(6 * time.Minute)
+
+		if len(other.inbox) != 1 {
+			t.Errorf("got %d mails within six minutes, want one about the receiver", len(other.inbox))
+		}
+	})
 }
