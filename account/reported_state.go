@@ -50,6 +50,7 @@ func (s Snapshot) settingsOrLedgerChangedAt(now time.Time) time.Time {
 
 func (s Snapshot) settingsModifiedAt() time.Time {
 	at := clock.Later(clock.Later(s.Policy.Modified, s.MountConfigModifiedAt), s.Integration.Modified)
+	at = clock.Later(at, s.DirectoryModifiedAt)
 	if s.Token != nil {
 		at = clock.Later(at, s.Token.Signer.Modified)
 	}

@@ -22,6 +22,7 @@ type Snapshot struct {
 	HostAllowed bool
 	// MountConfigModifiedAt is when the mount's settings last changed.
 	MountConfigModifiedAt time.Time
+	DirectoryModifiedAt   time.Time // when the integration's directory or its policy last changed
 	PasswordLoginsEndAt   time.Time // the mount's password_end_date, or zero
 
 	EntryValidationMessages []string // a sentence for each validation rule that the stored entry breaks, and for a command that repairs it

@@ -41,3 +41,18 @@ func TestStateBeginsWhenSignerChanges(t *testing.T) {
 		})
 	}
 }
+
+func TestHistoryDatesChangeOfDirectory(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		m.AddDirectories("fusion")
+		m.Advance(5 * time.Minute)
+
+		changed := mounttest.FormatTime(time.Now())
+		m.Patch("directories/fusion", map[string]any{"allowed_usernames": "other"})
+		m.Advance(time.Minute)
+
+		events := m.Events()
+		mounttest.AssertFields(t, "the last event", events[len(events)-1], map[string]any{"reason": "configuration_trouble", "time": changed})
+	})
+}

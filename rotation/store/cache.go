@@ -9,6 +9,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -140,8 +141,13 @@ func (c *Cache) snapshotOf(name string, k CachedIntegration) account.Snapshot {
 		snapshot.Standby.Unreadable = snapshot.Unreadable
 	}
 	snapshot.StorageFailing = c.writeFailing || c.recordWriteFailed[name]
-	if directory := c.directories[k.Entry.Directory].Entry; directory.Kind == oracle.FusionDirectory {
-		snapshot.DirectoryPasswordExpiry = c.directoryPolicyLocked(directory).ExpiryTimes(directory.EffectivePasswordSetTime())
+
+	directory := c.directories[k.Entry.Directory].Entry
+	snapshot.DirectoryModifiedAt = directory.Modified
+	if directory.Kind == oracle.FusionDirectory {
+		policy := c.directoryPolicyLocked(directory)
+		snapshot.DirectoryPasswordExpiry = policy.ExpiryTimes(directory.EffectivePasswordSetTime())
+		snapshot.DirectoryModifiedAt = clock.Later(directory.Modified, policy.Modified)
 	}
 	if snapshot.AccessKind() == account.AccessBoth {
 		snapshot.Usage = c.credentialReads.lastReads(name, k.cachedRecordEntry)
