@@ -71,6 +71,8 @@ func (in PasswordDateInput) Date(now time.Time) (PasswordDate, DateRemark) {
 		return PasswordDate{SetAt: now, Source: DateAssumed}, AgeAssumed
 	case in.StatedSetAt.IsZero():
 		return in.defaultDate(now)
+	case repeated && stillHolds && in.ChangesOnlyDate && in.Stored.Source == DateAssumed: // An operator confirms the assumed date.
+		return stated, NoRemark
 	case repeated && stillHolds:
 		return in.Stored, NoRemark
 	case in.isSamePasswordAndAccount() && in.Stored.Source == DateFromEngine && predatesStored: // The engine set the password after the stated date.

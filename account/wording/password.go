@@ -343,6 +343,8 @@ func (t messageInput) withExpiringPasswordRepair(d diagnosis) diagnosis {
 	switch next, timely := t.TimelyRotation(t.now); {
 	case lastFailed && t.canRotate() && !t.Integration.NoAutoRotate:
 		return t.withFailedRotationRepair(d)
+	case t.Frozen():
+		return t.withReplacePasswordRepair(d, "Rotate it, or end the freeze.")
 	case timely:
 		return d.do(fmt.Sprintf("The engine rotates it at %s, so there is nothing to do.", clock.Stamp(next)), action{})
 	}

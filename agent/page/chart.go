@@ -184,7 +184,7 @@ func lifetimeCaption(r statusWithMount, now time.Time) string {
 		when := relative(*r.Expiry, now) + account.OrEarlierSuffix(r.ExpiryFromAssumedAge(now))
 		return "The password reaches its maximum age " + when + ", but Oracle does not expire it."
 	case r.PastExpiry(now) && loginWorks(r) && r.Reason != account.ReasonPasswordTrouble:
-		return "The password passed its expiry date " + relative(*r.Expiry, now) + "."
+		return "The password passed its expiry date " + relative(*r.Expiry, now) + account.OrEarlierSuffix(r.ExpiryUnknown) + "."
 	case r.PastExpiry(now):
 		return "The password expired " + relative(*r.Expiry, now) + account.OrEarlierSuffix(r.PasswordSetSource == account.DateAssumed) + "."
 	case r.ExpiryFromAssumedAge(now):

@@ -78,10 +78,10 @@ func impliesWorkingToken(step estate.MigrationStep) bool {
 }
 
 // nextMigrationStep returns the next step of the move to tokens, or stepRepair if a problem must be repaired before that step. The end of
-// password logins is no such problem, because moving to tokens is its repair. The step is unknown while the mount cannot be read, because
-// it depends on whether the token works and on who has read the password since.
+// password logins is no such problem, because moving to tokens is its repair. The step is unknown while the mount or an entry
+// cannot be read, because it depends on whether the token works and on who has read the password since.
 func nextMigrationStep(r statusWithMount, now time.Time) estate.MigrationStep {
-	if !r.mount.Up {
+	if !r.mount.Up || r.Unreadable() {
 		return estate.StepUnknown
 	}
 

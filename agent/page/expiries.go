@@ -45,7 +45,7 @@ func expiryHistogramOf(all []statusWithMount, q query, now time.Time) *expiryHis
 		case r.Access == account.AccessToken: // an integration without a password is not counted
 		case r.ExpiresByPolicyOnly():
 			h.Unenforced++
-		case end == nil || end.IsZero() || r.PrematurePasswordFault(now) == estate.PasswordMustChange:
+		case end == nil || end.IsZero() || (r.ExpiryUnknown && now.Before(*end)) || r.PrematurePasswordFault(now) == estate.PasswordMustChange:
 			h.NoDate++
 		case !now.Before(*end):
 			h.Past++

@@ -164,6 +164,11 @@ func rotationFacts(r statusWithMount, now time.Time) factPanel {
 		next.Text = "none is scheduled"
 	}
 
+	if r.Frozen {
+		next.Text = "frozen"
+		next.Note = "To end the freeze for all integrations of the policy, run:"
+		next.Command = command{Line: r.commandBuilder().Patch("policies/"+r.Policy, "disable_automated_rotation=false"), IsSecondary: true}
+	}
 	if r.RotationOff() {
 		next.Text = "not rotating yet"
 		next.Note = "Once applications read the password from this engine, run:"

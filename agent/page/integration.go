@@ -77,10 +77,10 @@ func integrationOf(r statusWithMount, history historyResult, now time.Time, f fr
 		ReadStatusCommand: r.commandBuilder().Read("status/" + r.Name),
 	}
 
-	v.Facts = slices.DeleteFunc(v.Facts, func(p factPanel) bool { return len(p.Facts) == 0 })
+	v.Facts = slices.DeleteFunc(v.Facts, func(p factPanel) bool { return len(p.Facts) == 0 || r.Unreadable() })
 
 	// If the engine supports tokens, the page shows the next step of the move to them.
-	if r.Access != "" && r.mount.Up {
+	if r.Access != "" && r.mount.Up && !r.Unreadable() {
 		step := migrationAdviceOf(r, now, len(r.Usage.Readers))
 		repairComesFirst := r.RepairCommand != "" || needsAttention(r)
 		step.Action.IsSecondary = step.Action.IsSecondary || repairComesFirst

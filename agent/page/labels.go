@@ -95,7 +95,7 @@ func stateLabelOverride(reason account.Reason) string {
 		return "Replace secret"
 	case account.ReasonPastExpiry, account.ReasonPastMaxAge:
 		return "Password too old"
-	case account.ReasonCertificateExpiring, account.ReasonCertificateExpired:
+	case account.ReasonCertificateExpiring, account.ReasonCertificateExpired, account.ReasonExpiryUnknown, account.ReasonStorageUnreadable:
 		return humanize(string(reason))
 	}
 

@@ -18,6 +18,7 @@ type integrationLine struct {
 	Expiry             expiryCell
 	LastCheck          moment
 	CheckOverdue       bool // the next check is late
+	Unreadable         bool // storage cannot read the integration or an entry that it needs
 	Guard              guard
 	Rotation           rotationSummary
 	StaleDataText      string          // the age of the data, if the mount cannot be read
@@ -47,6 +48,7 @@ func integrationLineOf(r statusWithMount, q query, now time.Time) integrationLin
 		Expiry:        expiryOf(r, now),
 		LastCheck:     momentOf(r.LastCheck, now),
 		CheckOverdue:  r.mount.Up && r.NextCheck != nil && now.Sub(*r.NextCheck) > overdueAfter,
+		Unreadable:    r.Unreadable(),
 		Guard:         guardOf(r, now),
 		Rotation:      rotationSummaryOf(r, now),
 		StaleDataText: staleDataText(r.mount, now),
@@ -70,6 +72,11 @@ func rotationSummaryOf(r statusWithMount, now time.Time) rotationSummary {
 	case r.RotationError != "":
 		t.Label = "last rotation failed"
 		t.Tone = toneWarning
+	case r.Unreadable():
+		t.Label = "stopped"
+	case r.Frozen:
+		t.Label = "frozen"
+		t.Tone = tonePaused
 	case r.RotationOff():
 		t.Label = "not rotating yet"
 		t.Tone = tonePaused

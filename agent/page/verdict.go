@@ -88,6 +88,10 @@ func reasonSpecificText(reason account.Reason) string {
 		return "Its password works, but its tokens do not."
 	case account.ReasonStorageFailing:
 		return "Vault cannot store the results of checks."
+	case account.ReasonStorageUnreadable:
+		return "Vault's storage cannot read an entry that it needs."
+	case account.ReasonExpiryUnknown:
+		return "The login works, but it is not known when the password expires."
 	case account.ReasonAllModulesForbidden:
 		return "The login works, but every selected module is forbidden."
 	case account.ReasonPasswordTrouble:
