@@ -82,3 +82,41 @@ tests:
                 Applications keep working, but the own password of the directory pod expires within 3d 0h 0m 0s. After that, the engine
                 cannot rotate the passwords of the directory's integrations. Start with: vault read fin/directories/pod
               runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directorys-own-password-expires
+
+  - name: unknown expiries of a mount are one warning, also beside another problem, and an unreadable entry is critical
+    interval: 1m
+    input_series:
+      - series: 'oracle_financials_credential_password_expiry_unknown{mount="fin",name="gl",instance="a"}'
+        values: 1x10 stale
+      - series: 'oracle_financials_credential_password_expiry_unknown{mount="fin",name="gl",instance="b"}'
+        values: 1x10 stale
+      - series: 'oracle_financials_credential_password_expiry_unknown{mount="fin",name="ap",instance="a"}'
+        values: 1x10 stale
+      - series: 'oracle_financials_credential_reason{mount="fin",name="ap",reason="account_locked"}'
+        values: 1x10 stale
+      - series: 'oracle_financials_credential_reason{mount="fin",name="ar",reason="storage_unreadable"}'
+        values: 1x10 stale
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: OracleFinancialsExpiryUnknown
+        exp_alerts:
+          - exp_labels: {severity: warning, mount: fin}
+            exp_annotations:
+              summary: "fin: the expiry of 2 password(s) is unknown"
+              description: >-
+                2 password(s) of fin were stored without their dates, so they can expire without a reminder.
+                Give each the day on which it was set. Do not guess: if nobody knows the day, replace the password.
+                Start with: vault list -detailed fin/status
+              runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-expiry-is-unknown
+      - eval_time: 5m
+        alertname: OracleFinancialsStorageUnreadable
+        exp_alerts:
+          - exp_labels: {severity: critical, mount: fin, name: ar}
+            exp_annotations:
+              summary: "fin/ar: a stored entry cannot be read"
+              description: >-
+                Vault's storage cannot read ar or an entry that it needs, so the engine neither checks nor rotates it.
+                Start with: vault read fin/status/ar
+              runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#a-stored-entry-cannot-be-read
+      - {eval_time: 15m, alertname: OracleFinancialsExpiryUnknown}
+      - {eval_time: 15m, alertname: OracleFinancialsStorageUnreadable}

@@ -486,7 +486,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the password has expired"
-              description: "Applications of gl-prod fail, or soon will, because its password has expired, according to its age 1m 0s ago. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
+              description: "Applications of gl-prod fail, or soon will, because its password has expired, according to its age at least 1m 0s ago. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-has-expired
       - eval_time: 91m
         alertname: OracleFinancialsPasswordExpired
@@ -498,7 +498,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the password has expired"
-              description: "Applications of gl-prod fail, or soon will, because its password has expired, according to its age 31m 0s ago. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
+              description: "Applications of gl-prod fail, or soon will, because its password has expired, according to its age at least 31m 0s ago. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-has-expired
     promql_expr_test:
       - expr: 'min_over_time(count(ALERTS{alertstate="firing",name="gl-prod"})[110m:1m])'
@@ -693,7 +693,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/limited-past: the password has expired"
-              description: "Applications of limited-past fail, or soon will, because its password has expired, according to its age 20m 0s ago. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/limited-past"
+              description: "Applications of limited-past fail, or soon will, because its password has expired, according to its age at least 20m 0s ago. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/limited-past"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-has-expired
           - exp_labels:
               job: agent
@@ -702,7 +702,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/unchecked-past: the password has expired"
-              description: "Applications of unchecked-past fail, or soon will, because its password has expired, according to its age 20m 0s ago. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/unchecked-past"
+              description: "Applications of unchecked-past fail, or soon will, because its password has expired, according to its age at least 20m 0s ago. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/unchecked-past"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-has-expired
           - exp_labels:
               job: agent
@@ -711,7 +711,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/unreachable-past: the password has expired"
-              description: "Applications of unreachable-past fail, or soon will, because its password has expired, according to its age 20m 0s ago. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/unreachable-past"
+              description: "Applications of unreachable-past fail, or soon will, because its password has expired, according to its age at least 20m 0s ago. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/unreachable-past"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-has-expired
           - exp_labels:
               job: agent
@@ -720,7 +720,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/unverified-past: the password has expired"
-              description: "Applications of unverified-past fail, or soon will, because its password has expired, according to its age 20m 0s ago. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/unverified-past"
+              description: "Applications of unverified-past fail, or soon will, because its password has expired, according to its age at least 20m 0s ago. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/unverified-past"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-has-expired
     promql_expr_test:
       - expr: 'count by (alertname, name) (ALERTS{alertstate="firing",alertname!="OracleFinancialsWatchdog"})'

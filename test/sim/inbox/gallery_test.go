@@ -48,7 +48,7 @@ func TestGallery(t *testing.T) {
 	}
 }
 
-// TestBudgetsHoldAtDefaultPeriod plays the stories whose budgets the manual promises. TestGallery plays them with hourly checks.
+// TestBudgetsHoldAtDefaultPeriod plays stories that TestGallery plays with hourly checks.
 func TestBudgetsHoldAtDefaultPeriod(t *testing.T) {
 	t.Parallel()
 	for _, story := range stories {

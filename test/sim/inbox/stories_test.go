@@ -30,7 +30,7 @@ type story struct {
 	play     func(*site)
 }
 
-// promised names a story for each budget in docs/rules.md.
+// promised names the stories whose budgets must hold at both periods in every run. make soak plays all stories at both.
 var promised = []string{
 	"password-expires", "pod-down", "pod-down-after-one-unreachable", "pod-refuses", "pod-refuses-after-three-refused", "module-fails",
 	"lock-repaired", "locked-each-hour", "directory-expires", "foreign-failures", "one-afternoon", "module-fails-briefly",

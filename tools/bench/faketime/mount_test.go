@@ -114,7 +114,7 @@ func newMount(t *testing.T, wrap func(*oracle.Client) rotation.Oracle) *mount {
 	return m
 }
 
-// fill writes verified integrations in random order over an hour, so that their hourly checks fall on every part of a round.
+// fill writes verified integrations in random order over an hour, so that their checks fall on every part of a round.
 func (m *mount) fill() {
 	m.t.Helper()
 	m.fillWith(*size, engine.Fields{"directory": "domain"})

@@ -173,8 +173,8 @@ groups:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: the password has expired"
           description: >-
             Applications of {{ $labels.name }} fail, or soon will, because its password has expired{{ if gt $value 0.0 }}, according
-            to its age {{ $value | humanizeDuration }} ago{{ end }}. Change nothing in Fusion before you have read the status, because
-            applications with the old password can lock the account.
+            to its age at least {{ $value | humanizeDuration }} ago{{ end }}. Change nothing in Fusion before you have read the status,
+            because applications with the old password can lock the account.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-has-expired
 
@@ -280,6 +280,32 @@ groups:
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-is-older-than-your-policy-allows
 
+      # Fires once per mount, beside the alerts of its integrations, because no metric names the pod.
+      - alert: OracleFinancialsExpiryUnknown
+        expr: count without (name) (max without (instance, pod) (oracle_financials_credential_password_expiry_unknown) == 1)
+        for: 0m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.mount }}: the expiry of {{ $value }} password(s) is unknown"
+          description: >-
+            {{ $value }} password(s) of {{ $labels.mount }} were stored without their dates, so they can expire without a reminder.
+            Give each the day on which it was set. Do not guess: if nobody knows the day, replace the password.
+            Start with: vault list -detailed {{ $labels.mount }}/status
+          runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-expiry-is-unknown
+
+      - alert: OracleFinancialsStorageUnreadable
+        expr: max without (reason, instance, pod) (oracle_financials_credential_reason{reason="storage_unreadable"}) == 1
+        for: 0m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.mount }}/{{ $labels.name }}: a stored entry cannot be read"
+          description: >-
+            Vault's storage cannot read {{ $labels.name }} or an entry that it needs, so the engine neither checks nor rotates it.
+            Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
+          runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#a-stored-entry-cannot-be-read
+
       # Fires once per mount, because all integrations of a mount share the storage.
       - alert: OracleFinancialsStorageFailing
         expr: |-
@@ -378,7 +404,7 @@ groups:
             Start with: vault list -detailed {{ $labels.mount }}/status
           runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-pod-cannot-be-reached
 
-      # "for" is longer than the default check_period (1h), so that a module that failed once is checked again before the alert fires.
+      # "for" is longer than a check_period of up to an hour, so that a module that failed once is checked again before the alert fires.
       # The agent's notifications wait only five minutes, because they see the time of each failure, which no metric has.
       - alert: OracleFinancialsModulesLimited
         expr: |-
