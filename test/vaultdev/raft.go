@@ -38,6 +38,8 @@ type raftNode struct {
 	advertised string // address that it gives to other nodes
 	leader     string // node to join; empty for the first node
 	multiplier string // multiplier of raft's timeouts, which are half a second and a second
+
+	fileStorage bool // the node has no raft after all
 }
 
 const (
@@ -98,6 +100,11 @@ func raftConfig(l layout, opts Options, node raftNode) map[string]any {
 		// Describe needs the goroutines of standbys, and of nodes that hang and cannot check a token.
 		"profiling": map[string]any{"unauthenticated_pprof_access": true},
 	}}
+
+	if node.fileStorage {
+		config["storage"] = map[string]any{"file": map[string]any{"path": l.dataDir}}
+		return config
+	}
 
 	raft := map[string]any{
 		"path":                   l.dataDir,

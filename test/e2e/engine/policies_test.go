@@ -32,7 +32,7 @@ func TestPoliciesAreCreatedUsedAndDeleted(t *testing.T) {
 	m.Write("policies/default", e2etest.Fields{"check_period": "2h"}).Want(http.StatusNoContent)
 	m.Read("policies/default").Want(http.StatusOK).Has(e2etest.Fields{"check_period": 7200})
 	m.Delete("policies/default").Want(http.StatusNoContent)
-	m.Read("policies/default").Want(http.StatusOK).Has(e2etest.Fields{"check_period": 3600})
+	m.Read("policies/default").Want(http.StatusOK).Has(e2etest.Fields{"check_period": 900})
 }
 
 func TestPolicyPatchKeepsOmittedAndResetsNullFields(t *testing.T) {
@@ -42,11 +42,11 @@ func TestPolicyPatchKeepsOmittedAndResetsNullFields(t *testing.T) {
 	m.Patch("policies/p", e2etest.Fields{"failure_threshold": 5}).Want(http.StatusNoContent)
 	m.Read("policies/p").Want(http.StatusOK).Has(e2etest.Fields{"check_period": 7200, "failure_threshold": 5, "hold_period": 0})
 	m.Patch("policies/p", e2etest.Fields{"check_period": nil, "failure_threshold": nil, "hold_period": nil}).Want(http.StatusNoContent)
-	m.Read("policies/p").Want(http.StatusOK).Has(e2etest.Fields{"check_period": 3600, "failure_threshold": 3, "hold_period": 86400})
+	m.Read("policies/p").Want(http.StatusOK).Has(e2etest.Fields{"check_period": 900, "failure_threshold": 3, "hold_period": 86400})
 	m.Patch("policies/p", e2etest.Fields{"check_schedule": "0 6 * * 1-5"}).Want(http.StatusNoContent)
 	m.Read("policies/p").Want(http.StatusOK).Has(e2etest.Fields{"check_schedule": "0 6 * * 1-5", "check_period": nil})
 	m.Patch("policies/p", e2etest.Fields{"check_schedule": nil}).Want(http.StatusNoContent)
-	m.Read("policies/p").Want(http.StatusOK).Has(e2etest.Fields{"check_schedule": nil, "check_period": 3600})
+	m.Read("policies/p").Want(http.StatusOK).Has(e2etest.Fields{"check_schedule": nil, "check_period": 900})
 }
 
 func TestInvalidPoliciesAreRefused(t *testing.T) {

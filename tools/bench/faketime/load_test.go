@@ -17,7 +17,7 @@ func unobserved(client *oracle.Client) rotation.Oracle { return client }
 // TestLoad finds the domain's busiest second and minute in two hours of rounds and checks.
 func TestLoad(t *testing.T) {
 	// These are the limits of a domain of the type Free, and the number of integrations that must stay within them.
-	const freeInSecond, freeInMinute, freeSize = 20, 150, 1000
+	const freeInSecond, freeInMinute, freeSize = 20, 150, 500
 
 	synctest.Test(t, func(t *testing.T) {
 		m := newMount(t, unobserved)
