@@ -21,6 +21,10 @@ const (
 	AuditGap        AuditKind = "gap"
 	// AuditInvalidation is a reset to a password that nobody knows. It has one event before the reset, and one with the result.
 	AuditInvalidation AuditKind = "invalidation"
+
+	// AuditLock and AuditSetElsewhere record what an identity domain has shown: a locked user, and a password that the engine did not set.
+	AuditLock         AuditKind = "lock"
+	AuditSetElsewhere AuditKind = "password_set_elsewhere"
 )
 
 // AuditResult is the result of an audited action, such as a rotation, a key renewal or a deletion.

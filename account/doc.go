@@ -158,6 +158,7 @@
 //	the audit record                  audit.go defines events; in rotation/store, audit_changes.go derives them and audit.go stores them
 //	a password's age for the audit    audit_age.go; rotation/store/password_ages.go carries it through writes, and
 //	                                  former_passwords.go keeps it after the password has left
+//	locks, passwords set elsewhere    audit_lookup.go decides; rotation/store/audit_lookups.go records each once
 //	gaps in the audit record          audit_gap.go; rotation/store/audit_gaps.go records them
 //	moving a pod                      rotation/move.go and rotation/store/moves.go
 //	retiring a password               backend/path_retire.go; rotation/invalidate.go makes the password unusable in Oracle

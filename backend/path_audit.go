@@ -16,7 +16,7 @@ import (
 const maxAuditLimit = 1000
 
 func pathAudit(b *backend) *framework.Path {
-	const synopsis = "Read the audit record: rotations, key renewals, changes, deletions, changed roles and gaps."
+	const synopsis = "Read the audit record: rotations, key renewals, changes, deletions, locks, passwords set elsewhere, changed roles and gaps."
 	return &framework.Path{
 		Pattern: "audit$",
 		Fields: map[string]*framework.FieldSchema{

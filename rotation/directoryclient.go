@@ -106,7 +106,7 @@ func (c *DirectoryClient) lookUp(ctx context.Context, i account.Integration) (ti
 
 	at := clock.Now()
 	c.saveHealth(ctx, d.Directory, look)
-	c.store.DetectAuditGapFromLookup(ctx, i, look.Status)
+	c.store.AuditLookup(ctx, i, look.Status)
 	return timedLookup{look, at}, nil
 }
 
@@ -140,7 +140,7 @@ func (c *DirectoryClient) lookUpWithDetachedLogin(ctx context.Context, d loadedD
 		if err == nil && held {
 			err = errDirectoryHeld
 		}
-		c.store.DetectAuditGapFromLookup(detached, i, look.Status)
+		c.store.AuditLookup(detached, i, look.Status)
 
 		// Hand over the answer first, so that the caller has it even if storage is slow.
 		answered <- result{look, err}

@@ -194,7 +194,7 @@ func (r *lookupRound) searchAndScheduleChecks(ctx context.Context, b batch) orac
 		if status.Found == oracle.NotKnown {
 			continue
 		}
-		r.engine.store.DetectAuditGapFromLookup(ctx, i, status)
+		r.engine.store.AuditLookup(ctx, i, status)
 
 		// Read the account again, because a check or write may have ended during the search. If a check becomes due, charge the rate
 		// limiter for its requests to the domain, which cover both accounts of a pair.

@@ -45,7 +45,8 @@ func auditLimitationTexts() []string {
 	return []string{
 		"A restore of Vault's storage loses the events since its snapshot. It shows as a gap only if Oracle then contradicts a stored password or key",
 		"Events that storage refused until the engine stopped are lost, unless they changed an entry",
-		"What others do in Oracle is not recorded, apart from changes of roles that a fusion directory shows",
+		"Locks and passwords that were set elsewhere are recorded only if an identity domain shows them in a lookup",
+		"What else others do in Oracle is not recorded, apart from changes of roles that a fusion directory shows",
 		"Without an identity domain, the age of a password before Vault held it is an operator's statement",
 		"A user that an integration no longer has gets no verdict, although its password may still work",
 		"Reads of passwords and tokens are in Vault's audit log",

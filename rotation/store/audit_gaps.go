@@ -20,9 +20,9 @@ func (s *Store) markFirstOracleAnswer(about string) bool {
 	return !answered
 }
 
-// DetectAuditGapFromLookup records a gap in the audit record if the first lookup of an integration's user since the process started shows a
+// detectAuditGapFromLookup records a gap in the audit record if the first lookup of an integration's user since the process started shows a
 // password change that no event explains.
-func (s *Store) DetectAuditGapFromLookup(ctx context.Context, i account.Integration, status oracle.UserStatus) {
+func (s *Store) detectAuditGapFromLookup(ctx context.Context, i account.Integration, status oracle.UserStatus) {
 	if status.PasswordSetAt.IsZero() {
 		return
 	}
@@ -89,13 +89,18 @@ func (s *Store) recordAuditGap(ctx context.Context, ref Reference, username stri
 	}
 
 	s.vault.Logger().Warn("audit record may be missing events, for example after a restore", ref.Noun(), ref.Name, "reason", string(gap.Reason))
+	event := account.AuditEvent{Kind: account.AuditGap, Actor: account.ActorEngine, Username: username, Gap: gap}
+	s.queueAuditEvent(ctx, s.newAuditEvent(ctx, ref, nil, event))
+}
+
+// queueAuditEvent adds an event that no entry stores to the audit record. If storage fails, the event waits in memory.
+func (s *Store) queueAuditEvent(ctx context.Context, event account.AuditEvent) {
 	ctx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
 
-	event := account.AuditEvent{Kind: account.AuditGap, Actor: account.ActorEngine, Username: username, Gap: gap}
-	s.unsavedAuditEvents.add(s.newAuditEvent(ctx, ref, nil, event))
+	s.unsavedAuditEvents.add(event)
 	if err := s.flushAuditQueue(ctx); err != nil {
-		s.vault.Logger().Warn("failed to write an audit event; will retry", ref.Noun(), ref.Name, "error", err)
+		s.vault.Logger().Warn("failed to write an audit event; will retry", event.EntryType, event.EntryName, "error", err)
 	}
 }
 

@@ -43,6 +43,7 @@ type Store struct {
 	allAuditEventsCopied atomic.Bool   // true if all audit events stored inside entries are known to be in the audit record too
 	unsavedAuditEvents   auditEventQueue
 	idsOracleHasAnswered sync.Map // the accounts and signers for which Oracle has answered since the process started
+	auditedOracleEvents  sync.Map // the locks and outside password changes that this process knows to be in the audit record
 }
 
 // New returns a Store that calls onChange for each entry whose schedule may have changed. It does not read storage yet.
