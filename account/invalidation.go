@@ -236,13 +236,13 @@ func InvalidationLoginDenialText(l lockout.Ledger, status oracle.UserStatus) str
 
 // PodEndedPasswordLogins reports whether the integration's pod seems to have ended password logins, so that no password can be tested there. Set
 // found if the engine has detected that end for any user of the pod. Otherwise the result is true after the announced end date, unless a
-// password has logged in to the pod since that date and within UsageWindow.
-func (s Snapshot) PodEndedPasswordLogins(found bool, now time.Time) bool {
+// password has logged in to the pod since that date. Set workedSince if that is known of a password that Vault no longer holds.
+func (s Snapshot) PodEndedPasswordLogins(found, workedSince bool, now time.Time) bool {
 	if s.Integration.DirectoryKind == oracle.FusionDirectory { // a fusion directory itself logs in to the pod with a password
 		return false
 	}
 	past := !s.PasswordLoginsEndAt.IsZero() && !now.Before(s.PasswordLoginsEndAt)
-	return found || (past && s.PodPasswordLoginAt.Before(clock.Later(s.PasswordLoginsEndAt, now.Add(-UsageWindow))))
+	return found || (past && !workedSince && s.PodPasswordLoginAt.Before(s.PasswordLoginsEndAt))
 }
 
 // DomainShowsLoginsEnded reports whether Oracle seems to have ended password logins for this user, and an identity domain rules out that

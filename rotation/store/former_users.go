@@ -178,7 +178,27 @@ func (c *Cache) podEndedPasswords(name string, now time.Time) bool {
 		s, _ := c.Snapshot(other)
 		return s.DomainShowsLoginsEnded()
 	})
-	return snapshot.PodEndedPasswordLogins(found, now)
+	workedSince := slices.ContainsFunc(c.NamesWith(func(e IntegrationEntry) bool { return e.ServerURL == entry.ServerURL }), func(other string) bool {
+		return c.unheldPasswordWorkedAfter(other, snapshot.PasswordLoginsEndAt)
+	})
+	return snapshot.PodEndedPasswordLogins(found, workedSince, now)
+}
+
+// unheldPasswordWorkedAfter reports whether a password that an integration no longer holds still worked after the given time: one that
+// proved an invalidation, or one that was retired later without having been refused. The check records forget such logins.
+func (c *Cache) unheldPasswordWorkedAfter(name string, at time.Time) bool {
+	entry, _ := c.EntryOf(name)
+	for _, user := range append(entry.FormerAccounts(), entry.Account()) {
+		if c.LedgerOf(user).PasswordReplacedAfter(at) {
+			return true
+		}
+	}
+
+	ledger := c.LedgerOf(entry.Account())
+	provedAfter := entry.LastInvalidation.Result == account.ResultVerified && entry.LastInvalidation.BeganAt.After(at)
+	retiredAfter := entry.PasswordRetired() && entry.CredentialStoredAt.After(at)
+	neverRefused := ledger.AcceptedPassword != "" && !ledger.RejectedSince(ledger.AcceptedPassword, time.Time{})
+	return provedAfter || (retiredAfter && neverRefused)
 }
 
 // SaveInvalidation stores the progress of the invalidation of a user's password, together with its audit event. The argument loaded is the

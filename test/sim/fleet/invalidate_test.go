@@ -186,6 +186,64 @@ func TestInvalidationSendsNoLoginAfterPasswordLoginsEnded(t *testing.T) {
 	})
 }
 
+// The deadline is no evidence. If a password has logged in since, an invalidation needs its proof as before.
+func TestInvalidationNeedsProofWhereLoginsOutlastedTheDeadline(t *testing.T) {
+	t.Parallel()
+	for name, arrange := range map[string]func(*mounttest.Mount){
+		"a restart after the retirement": func(m *mounttest.Mount) {
+			m.Check()
+			m.Put("retire/gl", nil)
+			m.Restart()
+		},
+		"more than 35 days after the retirement": func(m *mounttest.Mount) {
+			m.Check()
+			m.Put("retire/gl", nil)
+			m.Advance(36 * day)
+		},
+		"a restart after a proved invalidation": func(m *mounttest.Mount) {
+			m.Check()
+			m.Put("retire/gl", fields{"invalidate": true})
+			m.Restart()
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withSignedPair(t, func(m *mounttest.Mount) {
+				m.Put("config", fields{"password_end_date": time.Now().Format(time.DateOnly)})
+				arrange(m)
+
+				mounttest.Must(t, m.Sim.Pod().SetSwitches(oraclesim.Switches{DomainNotLoginStore: true}))
+				for range 2 {
+					wantResets(m, "retire/gl/invalidate", nil, both("unverified false"))
+					m.Restart()
+				}
+			})
+		})
+	}
+}
+
+func TestInvalidationSendsNoLoginIfRetiredPasswordWasRefusedAfterDeadline(t *testing.T) {
+	withSignedPair(t, func(m *mounttest.Mount) {
+		m.Patch("integrations/gl", fields{"directory": nil, "standby_username": nil, "standby_password": nil})
+		m.Put("config", fields{"password_end_date": time.Now().Add(day).Format(time.DateOnly)})
+		mounttest.Must(t, m.Sim.Pod().SetSwitches(oraclesim.Switches{PasswordLoginsEnded: true}))
+		m.Advance(2 * day)
+		m.Put("retire/gl", nil)
+
+		m.Patch("integrations/gl", fields{"directory": "idm"})
+		m.Advance(2 * day)
+		wantResets(m, "retire/gl/invalidate", nil, both("unverified true"))
+	})
+}
+
+func TestInvalidationSendsNoLoginAfterUncontradictedDeadline(t *testing.T) {
+	withSignedPair(t, func(m *mounttest.Mount) {
+		m.Put("retire/gl", nil)
+		m.Put("config", fields{"password_end_date": time.Now().Add(day).Format(time.DateOnly)})
+		m.Advance(2 * day)
+		wantResets(m, "retire/gl/invalidate", nil, both("unverified true"))
+	})
+}
+
 func TestFormerStandbySurvivesLaterWrites(t *testing.T) {
 	withSignedPair(t, func(m *mounttest.Mount) {
 		m.Put("retire/gl", nil)
