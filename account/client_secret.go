@@ -21,13 +21,20 @@ type ClientSecretInfo struct {
 
 // ClientSecretExpiry returns when the client secret reaches the policy's client_secret_max_age. It is zero without a secret or without a limit.
 func (s Snapshot) ClientSecretExpiry() ExpiryTimes {
-	limit := s.Policy.ClientSecretMaxAge
-	if s.Integration.Client == nil || limit == 0 {
+	if s.Integration.Client == nil {
+		return ExpiryTimes{}
+	}
+	return s.Policy.ClientSecretExpiry(s.Integration.Client.SecretSetAt)
+}
+
+// ClientSecretExpiry returns when a client secret with the given date reaches client_secret_max_age. It is zero without a date or a limit.
+func (p Policy) ClientSecretExpiry(set time.Time) ExpiryTimes {
+	if set.IsZero() || p.ClientSecretMaxAge == 0 {
 		return ExpiryTimes{}
 	}
 
-	expiry := s.Integration.Client.SecretSetAt.Add(limit)
-	return ExpiryTimes{Expiry: expiry, WarnFrom: expiry.Add(-clampWarningPeriod(s.Policy.ExpiryWarning, limit))}
+	expiry := set.Add(p.ClientSecretMaxAge)
+	return ExpiryTimes{Expiry: expiry, WarnFrom: expiry.Add(-clampWarningPeriod(p.ExpiryWarning, p.ClientSecretMaxAge))}
 }
 
 // secretOld returns a verdict if tokens work, but the client secret is near or past the policy's limit.

@@ -35,6 +35,7 @@ type Directory struct {
 	HoldsGeneratedPassword   bool          // deleting the directory needs force
 	RotatingSince            time.Time
 	PasswordExpiry           ExpiryTimes // when the password of UserOrClientID expires; set only for a fusion directory
+	SecretExpiry             ExpiryTimes // when an identity domain's client secret reaches client_secret_max_age
 	// PasswordsMayHaveEnded is set if Oracle may have turned off password logins on this pod: the announced end is near or past, or an
 	// integration on the pod found that they have ended.
 	PasswordsMayHaveEnded bool

@@ -90,7 +90,7 @@ func TestIntegrationAndDirectoryShareLoginBudget(t *testing.T) {
 	m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "directories/fusion", m.FusionFields(nil), "operator_login_budget")
 }
 
-// Its login ledger is deleted too, because it holds no failed login.
+// Its login ledger is deleted too, because it holds no failed login. The audit keeps its events, and the age of its client secret.
 func TestDeletedDirectoryLeavesNoEntries(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
@@ -99,7 +99,7 @@ func TestDeletedDirectoryLeavesNoEntries(t *testing.T) {
 		m.Delete("directories/" + kind)
 	}
 	for key := range m.Stored() {
-		if key != "config" && key != "fingerprint_key" && !strings.HasPrefix(key, "audit/") {
+		if key != "config" && key != "fingerprint_key" && !strings.HasPrefix(key, "audit/") && !strings.HasPrefix(key, "former_password/") {
 			t.Errorf("left in storage: %s", key)
 		}
 	}

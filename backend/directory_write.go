@@ -26,7 +26,17 @@ func (b *backend) directoryWrite(ctx context.Context, req request) (*logical.Res
 	status := b.cache.DirectoryStatus(req.MountPoint, req.name, cached, clock.Now())
 	answer := &logical.Response{Data: map[string]any{"state": string(status.State)}}
 	postponed := postponedExpiryWarnings(before, accountsOfDirectory(b.cache, req.name))
-	return withWarnings(answer, slices.Concat(result.Warnings, directoryUnservedWarnings(b.cache, req.name, result), postponed)), nil
+	unserved := directoryUnservedWarnings(b.cache, req.name, result)
+	return withWarnings(answer, slices.Concat(result.Warnings, unserved, postponed, undatedSecretWarnings(b.cache, req.name, result.Entry))), nil
+}
+
+// undatedSecretWarnings returns a warning if a limit applies to a directory's client secret, but nobody has stated its date.
+func undatedSecretWarnings(cache *store.Cache, name string, entry store.DirectoryEntry) []string {
+	if entry.ClientSecretAge().Source != store.SetAssumed || cache.DirectoryPolicy(entry).ClientSecretMaxAge == 0 {
+		return nil
+	}
+	return []string{"the client secret's age is counted from when it was stored, because no date was given, and the audit needs that date: " +
+		"run `vault patch MOUNT/directories/" + name + " client_secret_set_time=YYYY-MM-DD` with the day on which it was generated"}
 }
 
 // directoryUnservedWarnings returns warnings about integrations that use the named directory although, after a write, its allowed_* fields

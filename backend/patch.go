@@ -67,6 +67,7 @@ func directoryPatch(req request) patch.Directory {
 		User:            patch.DirectoryLoginFields{UsernameOrClientID: field[string](f, "username"), Secret: secretPatchField(f, "password")},
 		Client:          patch.DirectoryLoginFields{UsernameOrClientID: field[string](f, "client_id"), Secret: secretPatchField(f, "client_secret")},
 		PasswordSetTime: statedDate(f, "password_set_time", directoryReadOnlyFields...),
+		SecretSetTime:   statedDate(f, "client_secret_set_time", directoryReadOnlyFields...),
 		Allowlist:       allowlistPatch(f),
 		Policy:          field[string](f, "policy"),
 	}

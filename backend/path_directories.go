@@ -39,13 +39,22 @@ func directorySchema() map[string]*framework.FieldSchema {
 				"and the targets of moves from the directory's pods. Another host or port in url empties the list.",
 		},
 		"allowed_integrations": allowedIntegrationsField(),
-		"policy": textField("Name of the policy for the directory's own password. " +
+		"policy": textField("Name of the policy for the directory's own password or client secret. " +
 			"Without one, the ages of the default policy apply, but not its schedule."),
 		"password_set_time": {
 			Type: framework.TypeTime,
 			Description: "fusion: when the directory's password was set in Oracle (default: the time of its write). " +
 				"It works like an integration's password_set_time.",
 		},
+		"client_secret_set_time": {
+			Type: framework.TypeTime,
+			Description: "identity_domain: when the client secret was generated (default: when Vault first stored it). " +
+				"A date that is too early can be corrected for one hour.",
+		},
+		"client_secret_expiry_time": {Type: framework.TypeTime, Description: "Read only: when its client secret reaches client_secret_max_age."},
+		"audit_users":               {Type: framework.TypeSlice, Description: "Read only: what the audit knows about its client secret."},
+		"reason":                    textField("Read only: client_secret_old from expiry_warning before client_secret_expiry_time, and otherwise absent."),
+
 		"password_expiry_time": {Type: framework.TypeTime, Description: "Read only: when its own password expires by its age."},
 		"next_rotation_time":   {Type: framework.TypeTime, Description: "Read only: time of its next scheduled rotation."},
 		"ca_cert":              textField("PEM certificates to trust for this directory in addition to the system's."),
@@ -69,6 +78,7 @@ func directorySchema() map[string]*framework.FieldSchema {
 var directoryReadOnlyFields = []string{
 	"secret_set", "state", "message", "action", "warnings", "last_success_time", "held_since", "rotation_phase",
 	"last_rotation_time", "last_rotation_error", "rotated", "password_expiry_time", "next_rotation_time", "own_pods",
+	"client_secret_expiry_time", "audit_users", "reason",
 }
 
 // directoryFields returns the schema of a directory write.
@@ -181,9 +191,17 @@ func (b *backend) directoryResponseData(mount, name string, cached store.CachedD
 	}
 
 	addAdvice(data, status.Advice)
+	addTexts(data, map[string]string{"reason": string(status.Reason)})
 	if entry.Kind == oracle.IdentityDomain {
 		data["allowed_server_hosts"] = entry.AllowedServerHosts
 		data["own_pods"] = b.cache.DirectoryPodAddresses(name)
+		data["audit_users"] = userFactsAnswer(b.cache.DirectoryAuditFacts(name).Users)
+
+		set := entry.ClientSecretAge().SetTime()
+		addTimes(data, map[string]time.Time{
+			"client_secret_set_time":    set,
+			"client_secret_expiry_time": b.cache.DirectoryPolicy(entry).ClientSecretExpiry(set).Expiry,
+		})
 	}
 	if len(entry.AllowedIntegrations) > 0 {
 		data["allowed_integrations"] = entry.AllowedIntegrations

@@ -115,6 +115,7 @@ func TestEveryFieldOfDirectoryIsReadBack(t *testing.T) {
 		isOutput: {
 			"secret_set", "state", "message", "action", "warnings", "last_success_time", "held_since", "rotation_phase",
 			"last_rotation_time", "last_rotation_error", "rotated", "password_expiry_time", "next_rotation_time", "own_pods",
+			"client_secret_expiry_time", "audit_users", "reason",
 		},
 	}
 
@@ -134,7 +135,7 @@ func TestEveryFieldOfDirectoryIsReadBack(t *testing.T) {
 				return samples
 			},
 			notReadBack: notReadBack,
-			otherType:   []string{"client_id", "allowed_server_hosts"},
+			otherType:   []string{"client_id", "client_secret_set_time", "allowed_server_hosts"},
 		})
 	})
 
@@ -150,6 +151,7 @@ func TestEveryFieldOfDirectoryIsReadBack(t *testing.T) {
 				samples["url"] = fieldSample{value: m.Sim.DomainURL(), creation: true}
 				samples["client_id"] = fieldSample{value: mounttest.ClientID, creation: true}
 				samples["allowed_server_hosts"] = fieldSample{value: []string{"127.0.0.1"}}
+				samples["client_secret_set_time"] = fieldSample{value: stampIn(-time.Hour)}
 				return samples
 			},
 			notReadBack: notReadBack,

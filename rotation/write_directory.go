@@ -247,6 +247,10 @@ func (w *Writer) putDirectory(
 		result.DomainHostChanged = true
 	}
 
+	if entry.SecretAge, err = w.store.RecallDirectorySecretAge(ctx, stored, *entry); err != nil {
+		return DirectoryWriteResult{}, err
+	}
+
 	now := clock.Now()
 	entry.Modified = now
 	entry.Revision = old.Revision + 1

@@ -25,12 +25,17 @@ func (t messageInput) diagnoseClientSecretReason() diagnosis {
 	case account.ReasonDomainUnreachable:
 		return t.domainUnreachable()
 	case account.ReasonClientSecretOld:
-		return because("By the policy's client_secret_max_age, the client secret is due for replacement on "+clock.Stamp(t.ClientSecretExpiry().Expiry)+".").
+		return because(secretDueText("the client secret", t.ClientSecretExpiry())).
 			do("Regenerating it stops every copy at once, so choose a quiet time, and then store the new one here and in each connector.",
 				t.target().storeSecretAction())
 	default:
 		return diagnosis{}
 	}
+}
+
+// secretDueText returns the sentence that says when the named secret reaches the policy's limit.
+func secretDueText(secret string, expiry account.ExpiryTimes) string {
+	return "By the policy's client_secret_max_age, " + secret + " is due for replacement on " + clock.Stamp(expiry.Expiry) + "."
 }
 
 // domainUnreachable returns the diagnosis for a client whose identity domain gives no answer. The status shows this problem even while

@@ -36,6 +36,7 @@ type DirectoryStatus struct {
 	State       account.DirectoryState
 	LastSuccess time.Time
 	HeldSince   time.Time
+	Reason      account.Reason // ReasonClientSecretOld, also beside a graver problem, or empty
 	Advice
 }
 
@@ -53,6 +54,10 @@ func DirectoryStatusOf(d account.Directory, h account.DirectoryHealth, l lockout
 		diagnosed = withDirectoryCountReset(diagnosed, d, h)
 	}
 	diagnosed = withDirectoryRemovalAdvice(diagnosed, d, status.State)
+	if d.SecretExpiry.InWarningPeriod(now) {
+		status.Reason = account.ReasonClientSecretOld
+		diagnosed = withDirectorySecretOld(diagnosed, d, status.State)
+	}
 	diagnosed.effect = cmp.Or(diagnosed.effect, directoryEffect(status.State))
 	status.Advice = diagnosed.withAdminRequiredNotice(d.Mount).advice()
 	return status
@@ -118,6 +123,19 @@ func directoryExpiring(mount shell.Mount, name string, expiry, now time.Time) di
 	return because(fmt.Sprintf("Rotations need the own password of the directory %s, which by its age %s on %s.", name, verb, clock.Stamp(expiry))).
 		withEffect("Applications are not affected yet.").
 		do("Rotate it, or give the directory a policy that rotates it.", unclassifiedAction(mount.Write("directories/"+name+"/rotate")))
+}
+
+// withDirectorySecretOld returns the diagnosis for a directory whose client secret is near or past the policy's limit. If the directory
+// has another problem, it only adds a note to diagnosed.
+func withDirectorySecretOld(diagnosed diagnosis, d account.Directory, state account.DirectoryState) diagnosis {
+	due := secretDueText("the client secret of the directory "+d.Name, d.SecretExpiry)
+	if directoryEffect(state) != "" {
+		return diagnosed.note(due)
+	}
+	return because(due).
+		withEffect("Applications are not affected.").
+		do("Regenerate it in the identity domain, and store the new one at once, because the old one stops working.",
+			directoryTarget(d).storeSecretAction())
 }
 
 // directoryRotating returns the diagnosis for a directory whose own password is being rotated.

@@ -1,6 +1,7 @@
 package estate
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -29,6 +30,14 @@ type Directory struct {
 	Expiry        *time.Time             `json:"password_expiry_time"` // when a fusion directory's own password expires
 	PasswordSet   *time.Time             `json:"password_set_time"`
 	NextRotation  *time.Time             `json:"next_rotation_time"`
+	Policy        string                 `json:"policy"` // empty for the default policy
+
+	// The next fields are set only for an identity domain.
+	ClientID           string                   `json:"client_id"`
+	Reason             account.Reason           `json:"reason"`      // client_secret_old, or empty
+	Users              []account.UserAuditFacts `json:"audit_users"` // the facts about the client secret; nil with older engines
+	OwnPods            []string                 `json:"own_pods"`
+	AllowedServerHosts []string                 `json:"allowed_server_hosts"`
 
 	Raw json.RawMessage `json:"-"`
 }
@@ -42,17 +51,22 @@ const (
 	// DirectoryExpiring means that the directory works, but its own password expires soon or is past its expiry date, and no rotation is
 	// scheduled before that date.
 	DirectoryExpiring = account.DirectoryState(account.StateExpiring)
+	// DirectorySecretOld means that the directory has no problem but that its client secret is near or past client_secret_max_age.
+	DirectorySecretOld = account.DirectoryState(account.ReasonClientSecretOld)
 )
+
+// PolicyName returns the name of the policy whose limits apply to the directory's own secret.
+func (d Directory) PolicyName() string { return cmp.Or(d.Policy, "default") }
 
 // DirectoryStates returns the possible results of Directory.DisplayState.
 func DirectoryStates() []account.DirectoryState {
 	return []account.DirectoryState{
 		account.DirectoryOK, account.DirectoryHeld, account.DirectoryRejected, account.DirectoryForbidden, account.DirectoryUnreachable,
-		account.DirectoryUnchecked, DirectoryUnresolved, DirectoryRotationFailed, DirectoryExpiring,
+		account.DirectoryUnchecked, DirectoryUnresolved, DirectoryRotationFailed, DirectoryExpiring, DirectorySecretOld,
 	}
 }
 
-// DisplayState returns the state to display: d.State, unless the directory's secret expires, or its rotation failed or is unresolved.
+// DisplayState returns the state to display: d.State, unless the directory's secret expires or is old, or its rotation failed or is unresolved.
 func (d Directory) DisplayState() account.DirectoryState {
 	healthy := d.State == account.DirectoryOK || d.State == account.DirectoryUnchecked
 	failure, _ := ParseRotationError(d.RotationError)
@@ -66,6 +80,8 @@ func (d Directory) DisplayState() account.DirectoryState {
 		return DirectoryRotationFailed
 	case d.State == account.DirectoryOK && d.mayWarnOfExpiry() && !rotatesFirst:
 		return DirectoryExpiring
+	case healthy && d.Reason == account.ReasonClientSecretOld:
+		return DirectorySecretOld
 	}
 	return d.State
 }

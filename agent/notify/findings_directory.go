@@ -43,6 +43,10 @@ func (f *Findings) addDirectory(directory estate.Directory, failing failingByHos
 		ServerURL: directory.URL,
 	}
 	incident.Text, incident.RepairCommand = directory.Advice()
+	if standing == estate.DirectorySecretOld { // as for an integration, whose reminders it shares
+		incident.State = string(account.DirectoryOK)
+		incident.Reason = string(directory.Reason)
+	}
 	if directory.HeldSince != nil {
 		incident.Since = *directory.HeldSince
 	}

@@ -1604,6 +1604,8 @@ tests:
         values: '1x90'
       - series: 'oracle_financials_directory_state{mount="oracle-financials",directory="old",state="rotation_failed",job="agent",instance="agent:9720"}'
         values: '0x4 1x9 0x4 1x19 0x50'
+      - series: 'oracle_financials_directory_state{mount="oracle-financials",directory="idm",state="client_secret_old",job="agent",instance="agent:9720"}'
+        values: '0x4 1x85'
       - series: 'oracle_financials_credential_state{mount="oracle-financials",name="gl-prod",state="unreachable",job="agent",instance="agent:9720"}'
         values: '0x39 1x50'
     alert_rule_test:
@@ -1625,6 +1627,15 @@ tests:
       - eval_time: 16m
         alertname: OracleFinancialsDirectoryUnresolved
         exp_alerts: []
+      - {eval_time: 4m, alertname: OracleFinancialsDirectoryClientSecretOld}
+      - eval_time: 5m
+        alertname: OracleFinancialsDirectoryClientSecretOld
+        exp_alerts:
+          - exp_labels: {directory: idm, job: agent, mount: oracle-financials, severity: warning}
+            exp_annotations:
+              summary: "oracle-financials: the client secret of the directory idm is due for replacement"
+              description: "The client secret of the directory idm is near or past client_secret_max_age. Oracle does not expire it, so it keeps working. Start with: vault read oracle-financials/directories/idm"
+              runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directorys-client-secret-is-due-for-replacement
       - eval_time: 34m # The first failure ended after 10 minutes, and the second has lasted only 14.
         alertname: OracleFinancialsDirectoryRotationFailed
         exp_alerts: []

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/input"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
@@ -21,6 +22,7 @@ type Directory struct {
 	User            DirectoryLoginFields // username and password, for the type fusion
 	Client          DirectoryLoginFields // client_id and client_secret, for the type identity_domain
 	PasswordSetTime StatedDate
+	SecretSetTime   StatedDate // client_secret_set_time
 	Allowlist       Allowlist
 	Policy          Field[string]
 }
@@ -71,6 +73,7 @@ func (p Directory) Apply(old store.DirectoryEntry, now time.Time) (DirectoryChan
 		d.applyAllowlist,
 		d.checkSecretResent,
 		d.applyPasswordDate,
+		d.applyClientSecretDate,
 	} {
 		if err := step(); err != nil {
 			return DirectoryChange{}, err
@@ -93,7 +96,11 @@ func (p Directory) Apply(old store.DirectoryEntry, now time.Time) (DirectoryChan
 
 	// If the entry has no previous password, PreviousSetAt stores a password_set_time that was ignored as stale, so that a repetition of
 	// this write ignores that date too.
-	d.Entry.PreviousSetAt = p.PasswordSetTime.previousSetAtAfterWrite(d.Entry.PreviousSetAt, d.dateRemark)
+	stated := p.PasswordSetTime
+	if e.Kind == oracle.IdentityDomain {
+		stated = p.SecretSetTime
+	}
+	d.Entry.PreviousSetAt = stated.previousSetAtAfterWrite(d.Entry.PreviousSetAt, d.dateRemark)
 
 	d.MissingConfirmationErr = d.checkConfirmed()
 	return d.DirectoryChange, nil
@@ -236,6 +243,45 @@ func (d *directoryDraft) applyPasswordDate() error {
 	d.Entry.PasswordSetTime = date.SetAt
 	d.dateRemark = remark
 	d.warn(DateWarnings(remark, "directories/"+d.patch.Name)...)
+	return nil
+}
+
+// applyClientSecretDate determines the age of an identity domain's client secret. No write makes the stored secret younger, except by a
+// correction within account.CorrectionWindow.
+func (d *directoryDraft) applyClientSecretDate() error {
+	if d.Entry.Kind != oracle.IdentityDomain {
+		if !d.patch.SecretSetTime.Value.IsZero() {
+			return usererror.BadRequest("a directory of type fusion has no client secret: send password_set_time")
+		}
+		return nil
+	}
+
+	age := d.old.ClientSecretAge()
+	dateInput := account.PasswordDateInput{
+		AccountChanged: d.old.UserOrClientID != d.Entry.UserOrClientID,
+		Stored:         account.PasswordDate{SetAt: age.SetTime(), Source: age.Source},
+		PreviousSetAt:  d.old.PreviousSetAt,
+	}
+	if !d.Entry.SameClientSecret(d.old) {
+		dateInput.RelationToStored = account.NextPassword
+		d.Entry.PreviousSetAt = age.StatedSetTime // a playbook may go on sending the date of the secret that this one replaces
+		age = account.AuditAge{FirstStoredAt: d.now}
+	}
+
+	dateInput, err := d.patch.SecretSetTime.addTo(dateInput, "client_secret", d.now)
+	if err != nil {
+		return err
+	}
+
+	date, remark := dateInput.Date(d.now)
+	d.Entry.SecretAge = age.WithDate(date.SetAt, date.Source, d.now)
+	d.dateRemark = remark
+	switch kept := d.Entry.SecretAge.SetTime(); {
+	case remark == account.StaleIgnored:
+		d.warn(staleSecretDateWarning)
+	case d.patch.SecretSetTime.Sent && date.SetAt.Sub(kept) > clockSkew:
+		d.warn("the client secret keeps its earlier date, " + clock.Stamp(kept) + ", because only a new secret is younger")
+	}
 	return nil
 }
 

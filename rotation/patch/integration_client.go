@@ -100,6 +100,8 @@ func parseClientLogin(login store.LoginWithFieldNames) (_ store.LoginWithFieldNa
 	)
 }
 
+const staleSecretDateWarning = "client_secret_set_time was ignored, because it is the date of an earlier secret: omit it, or send only that field"
+
 // applyClientSecretSetTime determines when the client secret was set in Oracle, by the same rules as for a password.
 func (d *integrationDraft) applyClientSecretSetTime() error {
 	client := d.Entry.Client
@@ -129,7 +131,7 @@ func (d *integrationDraft) applyClientSecretSetTime() error {
 	client.SetTimeSource = date.Source
 	d.SecretDateRemark = remark
 	if remark == account.StaleIgnored {
-		d.warn("client_secret_set_time was ignored, because it is the date of an earlier secret: omit it, or send only that field")
+		d.warn(staleSecretDateWarning)
 	}
 	return nil
 }

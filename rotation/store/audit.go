@@ -88,6 +88,9 @@ func (s *Store) newAuditEvent(ctx context.Context, ref Reference, value storedSt
 		event.CredentialVersion = entry.CredentialVersion
 		event.Before = passwordFacts(s.cache, ref.Name)
 	}
+	if _, ok := value.(*DirectoryEntry); ok {
+		event.Before = s.cache.DirectoryAuditFacts(ref.Name)
+	}
 	if move, ok := value.(*MoveApproval); ok {
 		event.ServerURL = move.To
 		event.Values = move.auditValues()
@@ -104,14 +107,12 @@ func (tx *EntryWriter) writeAudited(ctx context.Context, ref Reference, old, nex
 	pending := old.storedHeader().Audit
 	hasEvents := len(events) > 0
 
-	if entry, ok := next.(*IntegrationEntry); ok {
-		leaving, err := s.assignPasswordAges(ctx, ref.Name, old.(*IntegrationEntry), entry)
-		if err != nil {
-			return err
-		}
-		if hasEvents {
-			events[0].FormerPasswords = leaving
-		}
+	leaving, err := s.carryAges(ctx, ref.Name, old, next)
+	if err != nil {
+		return err
+	}
+	if hasEvents {
+		events[0].FormerPasswords = leaving
 	}
 
 	// The events are stored inside the entry, so that one write stores both. An earlier event stays there until it has a
@@ -168,8 +169,8 @@ func (s *Store) beginDeletionAudit(ctx context.Context, ref Reference) ([]accoun
 	}
 
 	event := s.newAuditEvent(ctx, ref, old, account.AuditEvent{Kind: account.AuditDelete, Result: account.ResultRequested})
-	if entry, ok := old.(*IntegrationEntry); ok && found {
-		if event.FormerPasswords, err = s.assignPasswordAges(ctx, ref.Name, entry, &IntegrationEntry{}); err != nil {
+	if found {
+		if event.FormerPasswords, err = s.carryAges(ctx, ref.Name, old, ref.Kind.newEntry()); err != nil {
 			return nil, err
 		}
 	}

@@ -78,6 +78,8 @@ func valuesShownInAudit(entry storedStruct) map[string]string {
 			"password_set_time":      stamp(e.PasswordSetTime),
 			"paused_until":           stamp(e.PausedUntil),
 		}
+	case *DirectoryEntry:
+		return map[string]string{"client_secret_set_time": stamp(e.SecretAge.StatedSetTime)}
 	case *SignerEntry:
 		return map[string]string{
 			"disabled":        flag(e.Signer.Disabled),
@@ -170,6 +172,9 @@ func fieldValues(entry storedStruct) map[string]json.RawMessage {
 		userField, secretField := DirectoryLoginFieldNames(e.Kind)
 		rename("user", userField)
 		rename("secret", secretField)
+		if stated := e.SecretAge.StatedSetTime; !stated.IsZero() {
+			add(json.Marshal(map[string]string{"client_secret_set_time": clock.Stamp(stated)}))
+		}
 	case *SignerEntry:
 		add(json.Marshal(e.Signer))
 		delete(values, "signer")

@@ -100,17 +100,21 @@ func (s *Store) setClientSecretAuditAge(ctx context.Context, name string, old, n
 	return leaving, nil
 }
 
-// clientSecretAuditFacts returns what the audit knows about an integration's client secret: its age, its maximum age, and whether it has worked.
+// clientSecretAuditFacts returns what the audit knows about an integration's client secret.
 func clientSecretAuditFacts(entry IntegrationEntry, snapshot account.Snapshot) account.UserAuditFacts {
-	age := entry.Client.Age
+	return secretAuditFacts(entry.Username, entry.Client.Age, int64(snapshot.Policy.ClientSecretMaxAge/time.Second), snapshot.SecretWorked())
+}
+
+// secretAuditFacts returns the audit's facts about a client secret: its age, its maximum age, and whether it has worked.
+func secretAuditFacts(clientID string, age account.AuditAge, maxAgeSeconds int64, worked bool) account.UserAuditFacts {
 	return account.UserAuditFacts{
-		Username:         entry.Username,
-		MaxAgeSeconds:    int64(snapshot.Policy.ClientSecretMaxAge / time.Second),
+		Username:         clientID,
+		MaxAgeSeconds:    maxAgeSeconds,
 		SetTime:          age.SetTime(),
 		SetSource:        age.Source,
 		FirstStoredAt:    age.FirstStoredAt,
 		WithdrawnSetTime: age.Withdrawn,
-		Unverified:       !snapshot.SecretWorked(),
+		Unverified:       !worked,
 		ClientSecret:     true,
 	}
 }

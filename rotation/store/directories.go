@@ -52,6 +52,8 @@ type DirectoryEntry struct {
 	// allowed_server_hosts lists it exactly. Pods is nil if an earlier release wrote the entry, and empty until a pod has accepted a login.
 	// It may begin with NoFirstPod.
 	BoundPodURLs []string `json:"pods,omitzero"`
+	// SecretAge is the age of an identity domain's client secret. It is zero in older entries, so call ClientSecretAge instead.
+	SecretAge account.AuditAge `json:"age,omitzero"`
 }
 
 func (e DirectoryEntry) withoutSecret() DirectoryEntry {
@@ -292,6 +294,7 @@ func (c *Cache) DirectoryStatus(mount, name string, k CachedDirectory, now time.
 	d.Mount = shell.Mount(mount)
 	d.HoldsGeneratedPassword = k.Entry.HoldsGeneratedPassword()
 	d.PasswordExpiry = policy.ExpiryTimes(k.Entry.EffectivePasswordSetTime())
+	d.SecretExpiry = policy.ClientSecretExpiry(k.Entry.ClientSecretAge().SetTime())
 	expired := !d.PasswordExpiry.Expiry.IsZero() && !now.Before(d.PasswordExpiry.Expiry)
 	d.PasswordsMayHaveEnded = account.NearPasswordLoginsEnd(end, expired, now) || len(c.integrationsWithLoginsEnded(d.URL)) > 0
 	return wording.DirectoryStatusOf(d, k.Health, c.LedgerOf(d.Account()), policy, now)

@@ -31,6 +31,17 @@ type passwordWithAge struct {
 	age account.AuditAge
 }
 
+// carryAges carries the ages of an entry's passwords and secrets through a write, and returns those that leave the entry.
+func (s *Store) carryAges(ctx context.Context, name string, old, next storedStruct) ([]account.FormerPassword, error) {
+	switch next := next.(type) {
+	case *IntegrationEntry:
+		return s.assignPasswordAges(ctx, name, old.(*IntegrationEntry), next)
+	case *DirectoryEntry:
+		return s.directorySecretRemovedByWrite(ctx, old.(*DirectoryEntry), next)
+	}
+	return nil, nil
+}
+
 // assignPasswordAges sets the age of each password in next, which is about to replace old. It returns the passwords that leave the
 // integration with this write. For a deletion, next is empty.
 func (s *Store) assignPasswordAges(ctx context.Context, name string, old, next *IntegrationEntry) ([]account.FormerPassword, error) {

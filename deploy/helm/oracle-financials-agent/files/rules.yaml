@@ -635,6 +635,19 @@ groups:
             Start with: vault read {{ $labels.mount }}/directories/{{ $labels.directory }}
           runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directory-does-not-work
 
+      - alert: OracleFinancialsDirectoryClientSecretOld
+        expr: max without (state, instance, pod) (oracle_financials_directory_state{state="client_secret_old"}) == 1
+        for: 0m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.mount }}: the client secret of the directory {{ $labels.directory }} is due for replacement"
+          description: >-
+            The client secret of the directory {{ $labels.directory }} is near or past client_secret_max_age. Oracle does not expire it,
+            so it keeps working.
+            Start with: vault read {{ $labels.mount }}/directories/{{ $labels.directory }}
+          runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directorys-client-secret-is-due-for-replacement
+
       # The operator who starts the rotation sees the error. The "for" delay leaves time to retry before the alert fires.
       - alert: OracleFinancialsDirectoryRotationFailed
         expr: max without (state, instance, pod) (oracle_financials_directory_state{state="rotation_failed"}) == 1
