@@ -15,6 +15,7 @@ type Signer struct {
 	Name  string `json:"name"`
 
 	URL           string                 `json:"url"` // the identity domain's URL
+	Directory     string                 `json:"directory"`
 	State         account.SignerState    `json:"state"`
 	Disabled      bool                   `json:"disabled"`
 	StateSince    *time.Time             `json:"state_since"`

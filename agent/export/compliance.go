@@ -29,9 +29,13 @@ const (
 	AgeCorrected       ComplianceReason = "age_corrected"       // a password was too old by its stated date, which an operator later corrected
 	PasswordUnverified ComplianceReason = "password_unverified" // Oracle never accepted a stored password, so an older one may have been valid
 	NotInvalidated     ComplianceReason = "not_invalidated"     // a retired password exceeded password_max_age, and Oracle may still accept it
+	NoLimit            ComplianceReason = "no_limit"            // the policy limits neither age nor rotation, so nothing was judged
+	NoPassword         ComplianceReason = "no_password"         // Vault held no password of the user, and Oracle may accept one
 	WithinPolicy       ComplianceReason = "within_policy"       // every password was replaced in time
-	NoLimit            ComplianceReason = "no_limit"            // the policy limits neither age nor rotation
-	NoPassword         ComplianceReason = "no_password"         // the integration used only tokens
+
+	// nothingToJudge leaves a row's verdict as it is. A row keeps it only if its user had no stored password, and a login has proved
+	// the invalidation. The export shows that as NoPassword too, but with the verdict Compliant.
+	nothingToJudge ComplianceReason = "nothing_to_judge"
 )
 
 // Verdict returns the verdict that follows from r.
@@ -39,7 +43,7 @@ func (r ComplianceReason) Verdict() Verdict {
 	switch r {
 	case PasswordTooOld, RotationOverdue:
 		return NotCompliant
-	case WithinPolicy, NoLimit, NoPassword:
+	case WithinPolicy, nothingToJudge:
 		return Compliant
 	default:
 		return Unknown
@@ -49,13 +53,14 @@ func (r ComplianceReason) Verdict() Verdict {
 // graver returns the more serious of two reasons.
 func graver(a, b ComplianceReason) ComplianceReason {
 	for _, r := range []ComplianceReason{
-		PasswordTooOld, RotationOverdue, RecordIncomplete, AgeAssumed, AgeCorrected, PasswordUnverified, NotInvalidated, WithinPolicy, NoLimit,
+		PasswordTooOld, RotationOverdue, RecordIncomplete, AgeAssumed, AgeCorrected, PasswordUnverified, NotInvalidated, NoLimit, NoPassword,
+		WithinPolicy,
 	} {
 		if r == a || r == b {
 			return r
 		}
 	}
-	return NoPassword
+	return nothingToJudge
 }
 
 // rotationGrace is how late a scheduled rotation may be and still comply. The engine staggers and retries rotations, which takes time.

@@ -30,12 +30,18 @@ type accountKey struct {
 	id                 account.ID
 }
 
-// missingPeriod describes a mount or period of the earlier summaries that the next ones lack. It returns "" if there is none.
-func missingPeriod(earlier, next []Summary) string {
+// missingCoverage describes a mount, pod or period of the earlier summaries that the next ones lack. It returns "" if there is none.
+func missingCoverage(earlier, next []Summary) string {
 	for _, old := range earlier {
 		i := slices.IndexFunc(next, func(s Summary) bool { return s.Mount == old.Mount })
 		if i < 0 {
 			return "the mount " + old.Mount
+		}
+
+		for _, pod := range old.Pods {
+			if !next[i].AllPods && !slices.Contains(next[i].Pods, pod) {
+				return "the pod " + pod + " of " + old.Mount
+			}
 		}
 
 		// An export has no evidence from before its record began, whatever its period says.
@@ -50,7 +56,7 @@ func missingPeriod(earlier, next []Summary) string {
 // missingEvidence describes something in the earlier export that the next one lacks. It returns "" if there is nothing. The same mounts
 // and periods are not enough, because a path can lead to another Vault, and a restore loses events.
 func missingEvidence(earlier, next contents) string {
-	if missing := missingPeriod(earlier.summaries, next.summaries); missing != "" {
+	if missing := missingCoverage(earlier.summaries, next.summaries); missing != "" {
 		return missing
 	}
 
@@ -84,7 +90,8 @@ func decodeContents(file io.Reader) (contents, error) {
 		case "inventory":
 			c.csvSums[inventoryFile], err = decodeTable(d, c.addUser)
 		case "summary":
-			c.csvSums[summaryFile], err = decodeTable(d, func(s Summary) { c.summaries = append(c.summaries, s) })
+			err = d.Decode(&c.summaries)
+			c.csvSums[summaryFile] = digestOfSummaries(c.summaries)
 		default:
 			err = errNoExport
 		}
@@ -116,6 +123,18 @@ func (c *contents) addUser(u User) {
 
 func (c *contents) addPod(mount, url string) {
 	c.accounts[accountKey{mount: mount, id: account.IDOf("", url)}] = true
+}
+
+// digestOfSummaries returns the digest of the CSV file that was written with the summaries.
+func digestOfSummaries(summaries []Summary) digest {
+	var absent []string
+	if len(summaries) > 0 && summaries[0].Pods == nil { // an earlier release wrote the export
+		absent = []string{"pods", "all_pods"}
+	}
+
+	sum := sha256.New()
+	_ = newTableWriter[Summary](bufio.NewWriter(sum), bufio.NewWriter(io.Discard), "", absent...).close(summaries...) // they came from JSON
+	return digest(sum.Sum(nil))
 }
 
 // decodeTable passes each element of a JSON array to add, and returns the digest of the CSV file with those rows.

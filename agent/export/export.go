@@ -75,6 +75,8 @@ type Summary struct {
 	Gaps             Gaps      `json:"gaps,omitempty"` // the gaps that overlap the period
 	Damaged          int       `json:"damaged_events"`
 	AuditLimitations []string  `json:"not_recorded"` // what the engine cannot see
+	Pods             []string  `json:"pods"`         // the hosts of the pods that the export covers; nil in the exports of earlier releases
+	AllPods          bool      `json:"all_pods"`     // no pod was left out
 }
 
 // An Exporter exports the audit record and the inventory of some mounts.
@@ -82,6 +84,7 @@ type Exporter struct {
 	Engine   Engine
 	Mounts   []estate.Mount
 	Period   Period                             // a zero From means the start of the audit record; a zero To means now
+	Pods     []string                           // URLs, hosts or patterns, as in fleet.Selection; none selects the whole of each mount
 	Progress func(done, total int, name string) // reports how many days of the audit record have been read
 }
 
@@ -129,6 +132,12 @@ func (e Exporter) writeMount(ctx context.Context, mount estate.Mount, events *ta
 		return Summary{}, nil, err
 	}
 
+	scope, err := e.readScope(ctx, mount)
+	if err != nil {
+		return Summary{}, nil, err
+	}
+
+	// The inventory takes the events of every pod, because a gap or a policy may concern them all.
 	now := endOfReport(mount)
 	period := Period{From: s.From, To: s.To}
 	inventory := newComplianceCalculator(period, s.CompleteSince, schedules)
@@ -136,7 +145,7 @@ func (e Exporter) writeMount(ctx context.Context, mount estate.Mount, events *ta
 
 	for {
 		inventory.addPage(page.Events, now)
-		written, err := writeEvents(events, page.Events, mount.Path, period)
+		written, err := writeEvents(events, page.Events, mount.Path, period, scope)
 		if err != nil {
 			return Summary{}, nil, err
 		}
@@ -155,7 +164,8 @@ func (e Exporter) writeMount(ctx context.Context, mount estate.Mount, events *ta
 	}
 
 	inventory.hasUnreadableEvent = s.Damaged > 0
-	users := inventory.finish(mount, now)
+	users := slices.DeleteFunc(inventory.finish(mount, now), func(u User) bool { return !scope.hasUser(u) })
+	s.Pods = scope.pods(users)
 	s.Gaps = inventory.gaps
 	s.Complete = !period.From.Before(s.CompleteSince) && s.Damaged == 0 && len(inventory.gaps) == 0
 	s.countVerdicts(users)
@@ -172,6 +182,7 @@ func (e Exporter) newSummary(mount estate.Mount, completeSince time.Time) (Summa
 		Generated:        mount.ReportGeneratedAt,
 		CompleteSince:    completeSince,
 		AuditLimitations: auditLimitationTexts(),
+		AllPods:          len(e.Pods) == 0,
 	}
 	if !s.From.Before(s.To) {
 		return Summary{}, fmt.Errorf("the period from %s to %s is empty: correct --from or --to", clock.Stamp(s.From), clock.Stamp(s.To))
@@ -182,10 +193,10 @@ func (e Exporter) newSummary(mount estate.Mount, completeSince time.Time) (Summa
 // endOfReport returns the end of the second in which a mount was read. The engine rounds its time down, and that second may have events.
 func endOfReport(mount estate.Mount) time.Time { return mount.ReportGeneratedAt.Add(time.Second) }
 
-// writeEvents writes those of a mount's events that lie in the period, and returns their number.
-func writeEvents(to *tableWriter[Event], events []Event, mount string, period Period) (written int, err error) {
+// writeEvents writes those of a mount's events that lie in the period and the scope, and returns their number.
+func writeEvents(to *tableWriter[Event], events []Event, mount string, period Period, scope *podScope) (written int, err error) {
 	for _, e := range events {
-		if !period.contains(e.Time) {
+		if !period.contains(e.Time) || !scope.hasEvent(e) {
 			continue
 		}
 

@@ -71,7 +71,8 @@ func (e Exporter) WriteFolder(ctx context.Context, dir string) ([]Summary, error
 	return summaries, nil
 }
 
-// CheckFolder returns those refusals of WriteFolder that need no reading of the whole audit record, which can take an hour.
+// CheckFolder returns those refusals of WriteFolder that need no comparison of events. Unless pods are selected, it reads only the
+// start of the audit record, the whole of which can take an hour.
 func (e Exporter) CheckFolder(ctx context.Context, dir string) error {
 	earlier, err := readFolder(dir)
 	if err != nil || len(earlier.summaries) == 0 {
@@ -89,9 +90,14 @@ func (e Exporter) CheckFolder(ctx context.Context, dir string) error {
 		if err != nil {
 			return fmt.Errorf("export %s: %w", mount.Path, err)
 		}
+		scope, err := e.readScope(ctx, mount)
+		if err != nil {
+			return fmt.Errorf("export %s: %w", mount.Path, err)
+		}
+		summary.Pods = scope.pods(nil)
 		next = append(next, summary)
 	}
-	return lossError(dir, missingPeriod(earlier.summaries, next))
+	return lossError(dir, missingCoverage(earlier.summaries, next))
 }
 
 // checkReplacement returns an error unless the export whose JSON file is at nextPath has all the evidence in dir. It reads dir again,

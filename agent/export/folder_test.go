@@ -22,6 +22,7 @@ type source struct {
 	period    Period
 	mounts    []string
 	user, pod string
+	selected  []string // as with --pod
 	today     int
 }
 
@@ -44,6 +45,7 @@ func (s source) exporter(t *testing.T) Exporter {
 	x := exportOf(t, s.engine, s.period, 50, `,"username":"`+s.user+`","server_url":"`+s.pod+`"`)
 	statuses := x.Mounts[0].Statuses
 	x.Mounts = nil
+	x.Pods = s.selected
 	for _, path := range s.mounts {
 		x.Mounts = append(x.Mounts, estate.Mount{Path: path, ReportGeneratedAt: day(s.today), Statuses: statuses})
 	}
@@ -238,4 +240,33 @@ func TestExportKeepsOneThatEndedMeanwhile(t *testing.T) {
 	if diff := cmp.Diff(filesIn(t, other.folder(t)), filesIn(t, dir)); diff != "" {
 		t.Errorf("the folder (-want +got):\n%s", diff)
 	}
+}
+
+func TestExportOfPodReplacesOnlyOneWhosePodsItCovers(t *testing.T) {
+	// The period has no event and no user, so only the summary names the pod.
+	ofPod := func(selected ...string) source {
+		s := usualSource()
+		s.engine.events[1].Before.ServerURL = testPod
+		s.period = Period{To: day(20)}
+		s.selected = selected
+		return s
+	}
+
+	dir := ofPod("PROD.example.com:443").folder(t)
+	wantRefused(t, ofPod(testPod), dir)
+	wantReplaced(t, ofPod("*.example.com"), dir)
+	wantRefused(t, ofPod(prodPod), dir)
+	wantReplaced(t, ofPod(), dir)
+}
+
+func TestExportReplacesOneWhoseSummaryNamesNoPods(t *testing.T) {
+	dir := usualSource().folder(t)
+	withoutPods := strings.NewReplacer(",pods,all_pods", "", ",prod.example.com,true", "", `,"pods":["prod.example.com"],"all_pods":true`, "")
+	for name, content := range filesIn(t, dir) {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(withoutPods.Replace(content)), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	wantReplaced(t, usualSource(), dir)
 }

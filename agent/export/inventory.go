@@ -65,6 +65,8 @@ func (c *complianceCalculator) applyEvent(e Event) {
 			delete(c.latestTimelineByName, e.EntryName)
 		}
 		c.addTo(c.ensureTimeline(e.EntryName), e)
+	case e.EntryType == "directory":
+		c.applyDirectoryEvent(e)
 	}
 }
 
@@ -109,6 +111,21 @@ func (c *complianceCalculator) addTo(t *integrationAuditTimeline, e Event) {
 
 	if r := t.findLatestRow(e.Username); r != nil {
 		c.addToRow(r, e)
+		c.noteInvalidationProof(r, e)
+	}
+}
+
+// noteInvalidationProof records whether an event proves the invalidation of a user's password, or contradicts an earlier proof. Earlier
+// releases set password_invalidated without a login, so that change is no proof.
+func (c *complianceCalculator) noteInvalidationProof(r *userRowBuilder, e Event) {
+	setsFlag := e.changes("password_invalidated") && e.Values["password_invalidated"] != "false"
+	if e.Kind != account.AuditInvalidation && e.Kind != account.AuditSetElsewhere && !setsFlag {
+		return
+	}
+
+	r.hasInvalidationEvent = true
+	if e.Time.Before(c.period.To) && !setsFlag {
+		r.invalidationProved = e.Result == account.ResultVerified
 	}
 }
 
@@ -133,6 +150,8 @@ func (c *complianceCalculator) addToRow(r *userRowBuilder, e Event) {
 	switch {
 	case e.Kind == account.AuditInvalidation:
 		r.setInvalidated(e.Result == account.ResultVerified)
+	case e.Kind == account.AuditSetElsewhere:
+		r.setInvalidated(false)
 	case e.changes("password_invalidated"):
 		r.setInvalidated(e.Values["password_invalidated"] != "false" && !e.changes("password", "username"))
 	case e.changes("password_forgotten"):
@@ -215,6 +234,9 @@ func (c *complianceCalculator) finish(mount estate.Mount, now time.Time) []User 
 	for _, status := range mount.Statuses {
 		c.addStatus(c.ensureTimeline(status.Name), status, now)
 	}
+	for _, d := range mount.Directories {
+		c.addDirectory(d, now)
+	}
 
 	var users []User
 	for _, t := range c.timelines {
@@ -229,6 +251,13 @@ func (c *complianceCalculator) finish(mount estate.Mount, now time.Time) []User 
 			}
 		}
 		mergeStandbyVerdict(users[first:])
+	}
+
+	for i, u := range users {
+		users[i].Compliance = u.ComplianceReason.Verdict()
+		if u.ComplianceReason == nothingToJudge {
+			users[i].ComplianceReason = NoPassword
+		}
 	}
 
 	slices.SortStableFunc(users, func(a, b User) int { return cmp.Compare(a.Name, b.Name) })
@@ -252,13 +281,12 @@ func mergeStandbyVerdict(rows []User) {
 
 	pair.ComplianceReason = graver(pair.ComplianceReason, rows[j].ComplianceReason)
 	pair.OldestPasswordDays = max(pair.OldestPasswordDays, rows[j].OldestPasswordDays)
-	pair.Compliance = pair.ComplianceReason.Verdict()
 	pair.Rotations += rows[j].Rotations
 	pair.FailedRotations += rows[j].FailedRotations
 	pair.RoleChanges += rows[j].RoleChanges
 }
 
-// setComplianceVerdict gives a row its verdict, and reports whether the integration had the user during the period.
+// setComplianceVerdict gives a row the reason for its verdict, and reports whether the integration had the user during the period.
 func (c *complianceCalculator) setComplianceVerdict(t *integrationAuditTimeline, r *userRowBuilder) bool {
 	r.IntegrationCreatedAt = t.created
 	r.IntegrationDeletedAt = t.deleted
@@ -271,8 +299,10 @@ func (c *complianceCalculator) setComplianceVerdict(t *integrationAuditTimeline,
 	}
 
 	r.judgeAndUntrackPassword()
+	if r.lackedStoredPassword && !r.invalidationProved {
+		r.ComplianceReason = graver(r.ComplianceReason, NoPassword)
+	}
 	r.ComplianceReason = cmp.Or(r.ComplianceReason, RecordIncomplete)
-	r.Compliance = r.ComplianceReason.Verdict()
 	return c.period.contains(r.JudgedFrom) && !r.JudgedTo.Before(c.period.From)
 }
 
@@ -292,9 +322,19 @@ func (c *complianceCalculator) addStatus(t *integrationAuditTimeline, status est
 	for i, a := range status.Accounts() {
 		t.activeUserRows[i].fillFromStatus(status, a)
 	}
-	t.activeUserRows[0].PasswordInvalidated = status.PasswordInvalidated
+
+	current := t.activeUserRows[0]
+	current.PasswordInvalidated = status.PasswordInvalidated
 	if status.Standby != nil {
-		t.activeUserRows[0].StandbyUsername = status.Standby.Username
+		current.StandbyUsername = status.Standby.Username
+	}
+
+	// Without an event, the proof is older than the audit record. The status also shows a contradiction that an earlier release did not record.
+	switch {
+	case !current.hasInvalidationEvent:
+		current.invalidationProved = status.PasswordInvalidated
+	case status.Access == account.AccessToken && !c.period.To.Before(now):
+		current.invalidationProved = current.invalidationProved && status.PasswordInvalidated
 	}
 }
 

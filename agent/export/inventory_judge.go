@@ -60,7 +60,7 @@ func (c *complianceCalculator) judgeSchedule(t *integrationAuditTimeline, end ti
 	since := cmp.Or(p.FirstStoredAt, clock.Later(p.SetTime, t.passwordServedSince))
 	switch {
 	case p.SetTime.IsZero() || p.Retired || p.ClientSecret || t.schedule == account.RotationSchedule{}:
-		return NoPassword // no schedule applies; the least serious reason leaves the row's verdict unchanged
+		return nothingToJudge // no schedule applies
 	case overdue(t.schedule, t.scheduleStart, clock.Later(since, c.auditCompleteSince), end):
 		return RotationOverdue
 	case overdue(t.schedule, t.scheduleStart, since, end): // looks overdue, but the audit record starts too late to prove it

@@ -68,3 +68,33 @@ func TestInventoryCopiesEachTextThatItSharesWithStatus(t *testing.T) {
 		}
 	}
 }
+
+func TestCompliantNeedsJudgement(t *testing.T) {
+	const tokens, invalidated = `,"access":"token"`, `,"access":"token","password_invalidated":true`
+	withoutPassword := func(kind account.AuditKind, result account.AuditResult, fields ...string) Event {
+		e := event(kind, 80, 0, fields...)
+		e.Before.Users = []account.UserAuditFacts{{}}
+		e.Result = result
+		return e
+	}
+	proof := withoutPassword(account.AuditInvalidation, account.ResultVerified)
+	flag := withoutPassword(account.AuditChange, "", "password_invalidated")
+
+	for name, c := range map[string]struct {
+		events []Event
+		status string
+		want   Verdict
+	}{
+		"no limit":                         {status: `,"rules":{"password_max_age":0}`, want: Unknown},
+		"only tokens":                      {status: tokens, want: Unknown},
+		"proved":                           {events: []Event{proof, flag}, status: invalidated, want: Compliant},
+		"proved before the record":         {status: invalidated, want: Compliant},
+		"claimed without a login":          {events: []Event{flag}, status: invalidated, want: Unknown},
+		"contradicted by the status alone": {events: []Event{proof, flag}, status: tokens, want: Unknown},
+	} {
+		d, _ := write(t, exportOf(t, fakeEngine{events: c.events}, Period{}, 150, c.status))
+		if got := d.Inventory[0].Compliance; got != c.want || (d.Summary[0].Compliant == 1) != (c.want == Compliant) {
+			t.Errorf("%s: got %s and %+v, want %s", name, got, d.Summary[0], c.want)
+		}
+	}
+}

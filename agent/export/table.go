@@ -18,20 +18,24 @@ import (
 // two formats cannot differ. Write errors need no check, because a bufio.Writer returns its first error from Flush.
 type tableWriter[Row any] struct {
 	csv, json *bufio.Writer
+	columns   []int // the indexes of the fields that the CSV file has
 	rowCount  int
 }
 
 // newTableWriter writes the CSV header and opens a JSON array under the given key. The caller must have opened the enclosing JSON object.
-func newTableWriter[Row any](csv, json *bufio.Writer, member string) *tableWriter[Row] {
+// Nested objects, and the fields that are named in onlyJSON, get no column.
+func newTableWriter[Row any](csv, json *bufio.Writer, member string, onlyJSON ...string) *tableWriter[Row] {
 	var header []string
+	var columns []int
 	for field := range reflect.TypeFor[Row]().Fields() {
-		if name, _, _ := strings.Cut(field.Tag.Get("json"), ","); field.Type.Kind() != reflect.Pointer {
+		if name, _, _ := strings.Cut(field.Tag.Get("json"), ","); field.Type.Kind() != reflect.Pointer && !slices.Contains(onlyJSON, name) {
 			header = append(header, name)
+			columns = append(columns, field.Index[0])
 		}
 	}
 	fmt.Fprintf(csv, "\uFEFF%s\r\n", strings.Join(header, ",")) // Excel reads UTF-8 only after a byte-order mark
 	fmt.Fprintf(json, ",\n%q: [", member)
-	return &tableWriter[Row]{csv: csv, json: json}
+	return &tableWriter[Row]{csv: csv, json: json, columns: columns}
 }
 
 func (t *tableWriter[Row]) write(row Row) error {
@@ -47,11 +51,9 @@ func (t *tableWriter[Row]) write(row Row) error {
 
 	fmt.Fprintf(t.json, "\n%s", data)
 	value := reflect.ValueOf(row)
-	cells := make([]string, 0, value.NumField())
-	for i := range value.NumField() {
-		if field := value.Field(i); field.Kind() != reflect.Pointer { // a nested object appears only in JSON
-			cells = append(cells, escapeCSVCell(cellText(field)))
-		}
+	cells := make([]string, len(t.columns))
+	for i, field := range t.columns {
+		cells[i] = escapeCSVCell(cellText(value.Field(field)))
 	}
 
 	_, err = fmt.Fprintf(t.csv, "%s\r\n", strings.Join(cells, ","))

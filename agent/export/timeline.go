@@ -40,6 +40,11 @@ type userRowBuilder struct {
 	password              trackedPassword
 	lastPasswordSetAt     time.Time // the date of the user's last password that Vault held; zero once it is invalidated
 	verifiedPasswordSetAt time.Time // the date of the user's last password that Oracle accepted
+
+	// The user's time without a stored password complies only if its invalidation was proved by the end of the period.
+	lackedStoredPassword bool // in some part of the period
+	invalidationProved   bool // at the end of the period, as far as the events show it
+	hasInvalidationEvent bool // an event, in the period or not, has told whether the password is invalidated
 }
 
 // A trackedPassword collects the facts about one password and the limits that applied to it. It is judged only when it ends, or when the
@@ -48,6 +53,7 @@ type trackedPassword struct {
 	account.UserAuditFacts             // the latest facts
 	earliestCompliantSetTime time.Time // a password set before this time has exceeded an age limit; zero if no limit has applied
 	hadRotationSchedule      bool      // a rotation schedule applied to the password at some time in the period
+	endsWithoutLimit         bool      // neither a limit nor a schedule applied at storedUntil
 	storedUntil              time.Time // the last time in the period at which Vault held the password; zero if none
 	replacedByOperatorAt     time.Time // when an operator's write replaced the password; zero if none did
 }
@@ -240,6 +246,9 @@ func (r *userRowBuilder) recordPolicyLimitsUntil(end time.Time, maxAgeSeconds in
 	p := &r.password
 	p.storedUntil = end
 	p.hadRotationSchedule = p.hadRotationSchedule || schedule != account.RotationSchedule{}
+	p.endsWithoutLimit = maxAgeSeconds == 0 && schedule == account.RotationSchedule{}
+	r.lackedStoredPassword = r.lackedStoredPassword || p.SetTime.IsZero() || p.Retired
+	r.invalidationProved = r.invalidationProved && !p.Retired // an earlier proof was about another password
 	if maxAgeSeconds > 0 {
 		p.earliestCompliantSetTime = clock.Later(p.earliestCompliantSetTime, end.Add(-time.Duration(maxAgeSeconds)*time.Second))
 	}
@@ -271,7 +280,7 @@ func (r *userRowBuilder) judgeAndUntrackPassword() {
 	r.password = trackedPassword{}
 }
 
-// complianceReason returns the reason for the verdict on a password, except for PasswordTooOld, which judgeAge decides.
+// complianceReason returns the reason for the verdict on a password, except for PasswordTooOld and NoPassword, which are decided for its row.
 // verifiedPasswordSetAt is the date of the user's last password that Oracle accepted, or zero.
 func (p trackedPassword) complianceReason(verifiedPasswordSetAt time.Time) ComplianceReason {
 	// A password that Oracle never accepted and that was soon replaced counts as mistyped. Oracle then still had the last password that it
@@ -281,19 +290,21 @@ func (p trackedPassword) complianceReason(verifiedPasswordSetAt time.Time) Compl
 	limited := !p.earliestCompliantSetTime.IsZero() || p.hadRotationSchedule
 	switch {
 	case p.SetTime.IsZero():
-		return NoPassword
+		return nothingToJudge
 	case limited && p.SetSource == account.DateAssumed && !mistyped:
 		return AgeAssumed
 	case p.Retired && p.SetTime.Before(p.earliestCompliantSetTime):
 		return NotInvalidated
 	case p.Retired:
-		return NoPassword
+		return nothingToJudge
 	case !limited:
 		return NoLimit
 	case !p.WithdrawnSetTime.IsZero() && p.WithdrawnSetTime.Before(p.earliestCompliantSetTime):
 		return AgeCorrected
 	case p.Unverified && !mistyped:
 		return PasswordUnverified
+	case p.endsWithoutLimit: // the limit was removed, so the password's later age was not judged
+		return NoLimit
 	}
 
 	return WithinPolicy

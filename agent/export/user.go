@@ -8,7 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// User is a row of the inventory: an Oracle user that an integration had during the period.
+// User is a row of the inventory: an Oracle user that an integration had during the period, or the OAuth client of a directory.
 // Add fields at the end to keep the CSV column order.
 type User struct {
 	Mount                string           `json:"mount"`
@@ -58,6 +58,11 @@ type User struct {
 // passwordSetAt returns when the account's password was set, or zero if that is unknown.
 func passwordSetAt(a estate.Status) time.Time { return *cmp.Or(a.PasswordSet, &time.Time{}) }
 
+func (u *User) setClientSecret(facts account.UserAuditFacts) {
+	u.ClientSecretSetAt = facts.SetTime
+	u.SecretMaxAgeDays = facts.MaxAgeSeconds / int64(account.Day/time.Second)
+}
+
 // fillFromStatus copies the present status of an integration, and of one of its accounts, into u.
 func (u *User) fillFromStatus(status, a estate.Status) {
 	u.Username = a.Username
@@ -75,8 +80,7 @@ func (u *User) fillFromStatus(status, a estate.Status) {
 	}
 
 	if status.HasClientSecret() && len(status.Users) > 0 {
-		u.ClientSecretSetAt = status.Users[0].SetTime
-		u.SecretMaxAgeDays = status.Users[0].MaxAgeSeconds / int64(account.Day/time.Second)
+		u.setClientSecret(status.Users[0])
 	}
 	if status.Access != account.AccessToken {
 		u.PasswordSetAt = passwordSetAt(a)

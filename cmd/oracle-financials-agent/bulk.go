@@ -43,7 +43,7 @@ const timeHelp = ", which is now or a time such as 2026-11-03T14:00Z"
 func (s *settings) selectionFlags(cmd *cobra.Command, selection *fleet.Selection) {
 	flags := cmd.Flags()
 	flags.BoolVar(&selection.All, "all", false, "select every integration of every configured mount")
-	flags.StringArrayVar(&selection.Pods, "pod", nil, "select by the pod's `URL` or host")
+	podFlag(cmd, selection)
 	flags.StringArrayVar(&selection.Owners, "owner", nil, "select by `OWNER`")
 	flags.StringArrayVar(&selection.Directories, "directory", nil, "select by the directory's `NAME`")
 	flags.StringArrayVar(&selection.Signers, "signer", nil, "select by the signer's `NAME`")
@@ -51,6 +51,10 @@ func (s *settings) selectionFlags(cmd *cobra.Command, selection *fleet.Selection
 	states := cobra.FixedCompletions(texts(account.States()), cobra.ShellCompDirectiveNoFileComp)
 	_ = cmd.RegisterFlagCompletionFunc("state", states) // fails only for an unknown flag
 	cmd.ValidArgsFunction = s.completeNames
+}
+
+func podFlag(cmd *cobra.Command, selection *fleet.Selection) {
+	cmd.Flags().StringArrayVar(&selection.Pods, "pod", nil, "select by the pod's `URL` or host")
 }
 
 func (s *settings) dryRunFlag(cmd *cobra.Command) {

@@ -103,6 +103,7 @@ func (w *world) checkRecord(obeys bool) {
 		harmsNobody(w, it)
 		for _, user := range it.users() {
 			w.checkEvents(it, user, whole.Events, obeys)
+			w.checkOutsideChanges(it, user, whole.Events)
 		}
 
 		for _, r := range whole.rows(it, it.overdue) {
@@ -136,14 +137,26 @@ func (w *world) checkCompliance(it *integration, x export) {
 			w.errorf(it, "%s is compliant, but its password in Oracle is older than the limit", user)
 		}
 
+		accountedFor := entry.HasPassword || rows[0].Invalidated
+		if compliant && !accountedFor {
+			w.errorf(it, "%s is compliant, but has neither a stored password nor a proved invalidation", user)
+		}
+
 		if len(overdue) > 0 || setByOthers {
 			continue
 		}
-		accountedFor := entry.HasPassword || rows[0].Invalidated
 		if accountedFor && !compliant {
 			w.errorf(it, "%s is %s (%s), want compliant: the engine has set its password within the limit",
 				user, rows[0].Compliance, rows[0].Reason)
 		}
+	}
+}
+
+// checkOutsideChanges checks that the export has no more passwords that were set elsewhere than an administrator has set.
+func (w *world) checkOutsideChanges(it *integration, user string, events []event) {
+	events = slices.DeleteFunc(slices.Clone(events), func(e event) bool { return e.Account != user || e.Kind != "password_set_elsewhere" })
+	if byOthers := len(w.Pod.PasswordChanges(user)) - len(w.changes(user)); len(events) > byOthers {
+		w.errorf(it, "others have set %d passwords of %s, but the events are %+v", byOthers, user, events)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -231,6 +232,7 @@ func TestGuide(t *testing.T) {
 
 	var evidence struct{ Inventory []export.User }
 	c.readJSON("evidence-2027-01-31/export.json", &evidence)
+	evidence.Inventory = slices.DeleteFunc(evidence.Inventory, func(u export.User) bool { return strings.HasPrefix(u.Name, "directories/") })
 	if len(evidence.Inventory) != 100 {
 		t.Fatalf("%d users were exported, want 100", len(evidence.Inventory))
 	}

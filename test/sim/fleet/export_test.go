@@ -45,7 +45,7 @@ type exported struct {
 }
 
 // exportOf exports a period. A zero time leaves that end open.
-func exportOf(m *mounttest.Mount, from, to time.Time) (result exported) {
+func exportOf(m *mounttest.Mount, from, to time.Time, pods ...string) (result exported) {
 	m.T.Helper()
 	text, err := json.Marshal(m.Read("report"))
 	mounttest.Must(m.T, err)
@@ -53,7 +53,7 @@ func exportOf(m *mounttest.Mount, from, to time.Time) (result exported) {
 	mounttest.Must(m.T, err)
 	x := export.Exporter{
 		Engine: mountReader{m}, Mounts: []estate.Mount{estate.Mount{Path: "m"}.WithReport(report)}, Period: export.Period{From: from, To: to},
-		Progress: func(int, int, string) {},
+		Pods: pods, Progress: func(int, int, string) {},
 	}
 
 	var document bytes.Buffer
@@ -69,12 +69,14 @@ func exportOf(m *mounttest.Mount, from, to time.Time) (result exported) {
 	return result
 }
 
-// wantVerdicts compares the inventory of a period with rows of the form "user reason oldest_password_days".
+// wantVerdicts compares the integrations' users in the inventory of a period with rows of the form "user reason oldest_password_days".
 func wantVerdicts(m *mounttest.Mount, from, to time.Time, want ...string) {
 	m.T.Helper()
 	var got []string
 	for _, u := range exportOf(m, from, to).Inventory {
-		got = append(got, fmt.Sprint(u.Username, " ", u.ComplianceReason, " ", u.OldestPasswordDays))
+		if !strings.HasPrefix(u.Name, "directories/") {
+			got = append(got, fmt.Sprint(u.Username, " ", u.ComplianceReason, " ", u.OldestPasswordDays))
+		}
 	}
 	if strings.Join(got, "; ") != strings.Join(want, "; ") {
 		m.T.Errorf("from %s to %s: got %q, want %q", from, to, got, want)
