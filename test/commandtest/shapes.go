@@ -238,7 +238,7 @@ func deleteEntry(w *world, it *integration) {
 		it.imported = append(it.imported, row)
 	}
 
-	_, err := w.Vault.Logical().Delete(w.Mount + "/integrations/" + it.name)
+	_, err := w.Vault.Logical().DeleteWithData(w.Mount+"/integrations/"+it.name, map[string][]string{"force": {"true"}})
 	w.must(err)
 	it.disabled = false
 	if !it.hasPassword() { // the new integration will never have had a password
