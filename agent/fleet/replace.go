@@ -16,18 +16,21 @@ import (
 
 // ReplaceLeakedSecretsAction returns the action that replaces an integration's secrets after a leak: the password for logging in to its proxy, and
 // the Oracle password of each account. The action warns about credentials that it cannot revoke.
-func (r Rotator) ReplaceLeakedSecretsAction(ctx context.Context, mounts []string) Action {
+func (r Rotator) ReplaceLeakedSecretsAction(ctx context.Context, mounts []estate.Mount) Action {
 	// Keep a proxy password that was set after the cutoff, because it is newer than the leak. Otherwise a second run would force the proxy's
 	// clients to change it again.
-	proxyAlreadyReplaced := map[string]map[string]bool{} // by mount, and then by integration
+	proxyAlreadyReplaced := map[string]map[string]bool{}  // by mount, and then by integration
+	directoryWarnings := map[string]map[string][]string{} // by mount, and then by pod
 	for _, mount := range mounts {
-		proxyAlreadyReplaced[mount] = r.findReplacedProxyPasswords(ctx, mount)
+		proxyAlreadyReplaced[mount.Path] = r.findReplacedProxyPasswords(ctx, mount.Path)
+		directoryWarnings[mount.Path] = directorySecretWarnings(mount)
 	}
 
 	return func(ctx context.Context, s estate.Status, dryRun bool) Result {
+		directories := directoryWarnings[s.Mount][s.ServerURL]
 		settings, err := readIntegrationSettings(ctx, r.Engine, s)
 		if err != nil {
-			return Failure(err)
+			return Failure(err).withWarnings(directories...)
 		}
 
 		// The proxy's password comes first, because it can be replaced even while Oracle is down.
@@ -48,8 +51,34 @@ func (r Rotator) ReplaceLeakedSecretsAction(ctx context.Context, mounts []string
 		case account.LoginByClientSecret:
 			result = result.withWarnings("tokens cannot be revoked, and work until they expire, which is usually within an hour")
 		}
-		return proxy.and(result)
+		return proxy.and(result).withWarnings(directories...)
 	}
+}
+
+// directorySecretWarnings returns, by the URL of each pod, a warning for each directory whose secret can reset that pod's passwords. No reader
+// of an integration receives such a secret, so it is no reason for the command to fail.
+func directorySecretWarnings(mount estate.Mount) map[string][]string {
+	byPod := map[string][]string{}
+	for _, s := range mount.Statuses {
+		if _, done := byPod[s.ServerURL]; done {
+			continue
+		}
+
+		var warnings []string
+		for _, d := range mount.DirectoriesOfPod(s.ServerURL) {
+			path := "directories/" + d.Name
+			secret := "client secret"
+			repair := "regenerate it in the identity domain and run `" + shell.Mount(mount.Path).Patch(path, "client_secret=@FILE") + "`"
+			if d.Type == fusionDirectory {
+				secret = "password"
+				repair = "run `" + shell.Mount(mount.Path).Write(path+"/rotate") + "`"
+			}
+			warnings = append(warnings, fmt.Sprintf("this command does not replace the %s of %s, which can reset any user's password: "+
+				"if that may have leaked too, let an administrator %s, and then repeat this command with a later time", secret, path, repair))
+		}
+		byPod[s.ServerURL] = warnings
+	}
+	return byPod
 }
 
 // unreplacedLeakWarning returns advice for leaked passwords that could not be replaced. For a single account it also suggests disabling the

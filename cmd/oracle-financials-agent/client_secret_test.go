@@ -77,6 +77,17 @@ func TestCommandsWithClientSecret(t *testing.T) {
 		must(t, site.Pod.AddUser(oraclesim.User{Name: client, Password: "Unknown-Horse-4"}))
 		want("recover --pod "+site.URL+before, 0, "")
 
+		// The command cannot replace a directory's secret either. No reader has received that, so it is only named.
+		must(t, site.Pod.Domain.AddClient(oraclesim.Client{ID: "admin", Secret: "idcscs-admin"}))
+		write("directories/idm", map[string]any{
+			"type": "identity_domain", "url": site.DomainURL, "client_id": "admin", "client_secret": "idcscs-admin",
+			"allowed_usernames": "API_*", "allowed_server_hosts": "localhost",
+		})
+		want("replace --all"+before, 0, "directories/idm")
+
+		want("export --dry-run --pod "+site.URL, 0, "0 compliant, 0 not compliant, 2 unknown")
+		want("export --dry-run --pod other.example.com", 3, "--pod matches none")
+
 		write("moves/pod", map[string]any{"server_url": site.URL, "new_server_url": site.NewURL})
 		want("move pod --yes", 0, "")
 		want("status ap", 0, newAddress)

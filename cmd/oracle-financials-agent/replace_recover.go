@@ -29,8 +29,8 @@ Close the leak first. Then set --before to now, or to a time after you closed it
 replaced after that time stay, so a second run with the same time does only the remaining work.
 
 The command cannot revoke tokens, which work until they expire. It does not replace a signer's key,
-a directory's secret, or the users in a proxy's web configuration. docs/runbook/incidents.md
-explains how to replace those.` + operatorHelp,
+a directory's secret, or the users in a proxy's web configuration. It warns of each directory of the
+selected pods, whatever its exit code. docs/runbook/incidents.md explains how to replace those.` + operatorHelp,
 		Example: `  oracle-financials-agent replace gl-prod --before now
   oracle-financials-agent replace --owner treasury --before 2026-11-03T14:00Z --yes`,
 		Args: selectionArgs(&selection),
@@ -39,7 +39,7 @@ explains how to replace those.` + operatorHelp,
 			if err != nil {
 				return nil, err
 			}
-			return rotator.RunThenInvalidatePasswords(ctx, t.selected, rotator.ReplaceLeakedSecretsAction(ctx, c.config.Mounts), c.runTasks), nil
+			return rotator.RunThenInvalidatePasswords(ctx, t.selected, rotator.ReplaceLeakedSecretsAction(ctx, t.all.Mounts), c.runTasks), nil
 		}),
 	}
 
