@@ -43,7 +43,7 @@ func policyRows() []policyField {
 		},
 		{
 			"client_secret_max_age", func(p *account.Policy) any { return &p.ClientSecretMaxAge }, true,
-			"Age at which the client secret of an integration or directory should be replaced (default 0: no limit). The status warns from expiry_warning before it.",
+			"Age at which to replace an integration's or directory's client secret (default 0: no limit). The status warns from expiry_warning before it.",
 		},
 		{
 			"expiry_warning", func(p *account.Policy) any { return &p.ExpiryWarning }, false,

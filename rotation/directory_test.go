@@ -38,6 +38,12 @@ func TestDirectoryReadOmitsSecret(t *testing.T) {
 			}
 			delete(got, field)
 		}
+		for _, field := range []string{"client_secret_set_time", "audit_users"} {
+			if (got[field] != nil) != (kind == "identity_domain") {
+				t.Errorf("%s: %s is %v", kind, field, got[field])
+			}
+			delete(got, field)
+		}
 
 		want := map[string]any{
 			"type": kind, "url": m.Sim.URL(), "username": mounttest.AdminUser, "allowed_usernames": []string{"API_*"},
