@@ -36,6 +36,7 @@ type Directory struct {
 	RotatingSince            time.Time
 	PasswordExpiry           ExpiryTimes // when the password of UserOrClientID expires; set only for a fusion directory
 	SecretExpiry             ExpiryTimes // when an identity domain's client secret reaches client_secret_max_age
+	FrozenByPolicy           string      // the policy that has frozen the rotation of that password, or empty
 	// PasswordsMayHaveEnded is set if Oracle may have turned off password logins on this pod: the announced end is near or past, or an
 	// integration on the pod found that they have ended.
 	PasswordsMayHaveEnded bool

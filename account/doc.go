@@ -133,6 +133,8 @@
 //	which of two problems is shown    verdict.go; verdict_rules.go has the conditions of the rules. Add a new problem to
 //	                                  backend/problems_test.go, whose tests try it with the others
 //	a password's date                 PasswordDateInput.Date in password_date.go; rotation/patch/password_date.go has the warnings
+//	an unknown expiry, a freeze       expiry_unknown.go and freeze.go
+//	an entry that cannot be read      rotation/store/unreadable.go finds it, and unreadable_needs.go what it stops
 //	a message or an action            package wording
 //	when a login is allowed           package lockout; rotation/attempt.go adds the rules for each kind of attempt, and
 //	                                  hold.go in this package decides on a release, and outage.go on one that spends the last attempt

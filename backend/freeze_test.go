@@ -49,3 +49,13 @@ func TestFreezeShows(t *testing.T) {
 		mounttest.AssertFields(t, "after the freeze", m.Read("status/gl"), map[string]any{"credential_version": 2, "disable_automated_rotation": nil})
 	})
 }
+
+func TestFreezeOfDirectoryShows(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "")
+	m.Put("policies/default", map[string]any{"rotation_period": "30d", "disable_automated_rotation": true})
+	mounttest.AssertFields(t, "without a policy", m.Read("directories/fusion"), map[string]any{"disable_automated_rotation": nil})
+
+	m.Patch("directories/fusion", map[string]any{"policy": "default"})
+	mounttest.AssertFields(t, "with the policy", m.Read("directories/fusion"), map[string]any{"disable_automated_rotation": true})
+}

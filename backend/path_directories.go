@@ -55,6 +55,8 @@ func directorySchema() map[string]*framework.FieldSchema {
 		"audit_users":               {Type: framework.TypeSlice, Description: "Read only: what the audit knows about its client secret."},
 		"reason":                    textField("Read only: client_secret_old from expiry_warning before client_secret_expiry_time, and otherwise absent."),
 
+		"disable_automated_rotation": boolField("Read only: true while the policy's field of this name holds its own rotation back."),
+
 		"password_expiry_time": {Type: framework.TypeTime, Description: "Read only: when its own password expires by its age."},
 		"next_rotation_time":   {Type: framework.TypeTime, Description: "Read only: time of its next scheduled rotation."},
 		"ca_cert":              textField("PEM certificates to trust for this directory in addition to the system's."),
@@ -78,7 +80,7 @@ func directorySchema() map[string]*framework.FieldSchema {
 var directoryReadOnlyFields = []string{
 	"secret_set", "state", "message", "action", "warnings", "last_success_time", "held_since", "rotation_phase",
 	"last_rotation_time", "last_rotation_error", "rotated", "password_expiry_time", "next_rotation_time", "own_pods",
-	"client_secret_expiry_time", "audit_users", "reason",
+	"client_secret_expiry_time", "audit_users", "reason", "disable_automated_rotation",
 }
 
 // directoryFields returns the schema of a directory write.
@@ -191,6 +193,9 @@ func (b *backend) directoryResponseData(mount, name string, cached store.CachedD
 	}
 
 	addAdvice(data, status.Advice)
+	if status.Frozen {
+		data["disable_automated_rotation"] = true
+	}
 	addTexts(data, map[string]string{"reason": string(status.Reason)})
 	if entry.Kind == oracle.IdentityDomain {
 		data["allowed_server_hosts"] = entry.AllowedServerHosts

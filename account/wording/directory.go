@@ -36,6 +36,7 @@ type DirectoryStatus struct {
 	State       account.DirectoryState
 	LastSuccess time.Time
 	HeldSince   time.Time
+	Frozen      bool           // a freeze holds the rotation of its own password back
 	Reason      account.Reason // ReasonClientSecretOld, also beside a graver problem, or empty
 	Advice
 }
@@ -57,6 +58,9 @@ func DirectoryStatusOf(d account.Directory, h account.DirectoryHealth, l lockout
 	if d.SecretExpiry.InWarningPeriod(now) {
 		status.Reason = account.ReasonClientSecretOld
 		diagnosed = withDirectorySecretOld(diagnosed, d, status.State)
+	}
+	if status.Frozen = d.FrozenByPolicy != ""; status.Frozen {
+		diagnosed = diagnosed.note(sentence(FreezeWarning(d.Mount, d.FrozenByPolicy)))
 	}
 	diagnosed.effect = cmp.Or(diagnosed.effect, directoryEffect(status.State))
 	status.Advice = diagnosed.withAdminRequiredNotice(d.Mount).advice()

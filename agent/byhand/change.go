@@ -153,6 +153,8 @@ func (c *passwordChange) resume(ctx context.Context) (step, error) {
 // requireChangeablePassword returns an error unless the integration with status s has a password that can be changed by hand.
 func requireChangeablePassword(s estate.Status) error {
 	switch {
+	case s.Unreadable():
+		return fmt.Errorf("storage cannot read an entry that %s needs: for the next step, run `%s`", s.Name, estate.AgentCommandLine("status", s.Mount, s.Name))
 	case s.HasClientSecret():
 		return fmt.Errorf("%s has a client secret, and no password to change: regenerate it in the identity domain, and run `%s`",
 			s.Name, shell.Mount(s.Mount).Patch("integrations/"+s.Name, "client_secret=@FILE"))

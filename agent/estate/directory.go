@@ -30,7 +30,8 @@ type Directory struct {
 	Expiry        *time.Time             `json:"password_expiry_time"` // when a fusion directory's own password expires
 	PasswordSet   *time.Time             `json:"password_set_time"`
 	NextRotation  *time.Time             `json:"next_rotation_time"`
-	Policy        string                 `json:"policy"` // empty for the default policy
+	Frozen        bool                   `json:"disable_automated_rotation"` // a freeze holds that rotation back
+	Policy        string                 `json:"policy"`                     // empty for the default policy
 
 	// The next fields are set only for an identity domain.
 	ClientID           string                   `json:"client_id"`

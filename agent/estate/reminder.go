@@ -30,9 +30,10 @@ func (s Status) NeedsReminder(now time.Time) bool {
 func (d Directory) ExpiryUrgent(now time.Time) bool { return endsWithin(d.Expiry, UrgentDays, now) }
 
 // NeedsReminder reports whether people should hear of the expiry of the directory's own password. Until its last day, they need not if a
-// rotation will replace it.
+// rotation will replace it. During a freeze they hear of it later.
 func (d Directory) NeedsReminder(now time.Time) bool {
-	return !d.RotatesInTime(now) || endsWithin(d.Expiry, 1, now)
+	prevented := d.RotatesInTime(now) && !endsWithin(d.Expiry, 1, now)
+	return !prevented && !account.FreezeDefersReminder(d.Frozen, orZero(d.Expiry), now)
 }
 
 // CertificateUrgent reports whether the signer's certificate is overdue for renewal, and expires within UrgentDays.

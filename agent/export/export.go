@@ -122,7 +122,7 @@ func (e Exporter) writeMount(ctx context.Context, mount estate.Mount, events *ta
 	if err != nil {
 		return Summary{}, nil, err
 	}
-	schedules, err := e.readSchedules(ctx, mount.Path)
+	schedules, err := e.readSchedules(ctx, mount)
 	if err != nil {
 		return Summary{}, nil, err
 	}
@@ -220,16 +220,21 @@ func (s *Summary) countVerdicts(users []User) {
 	s.Unknown = counts[Unknown]
 }
 
-func (e Exporter) readSchedules(ctx context.Context, mount string) (map[string]account.RotationSchedule, error) {
-	names, err := e.Engine.List(ctx, mount, "policies")
+// readSchedules returns the schedules of the policies in use, by name. A policy that cannot be read has only unreadable integrations.
+func (e Exporter) readSchedules(ctx context.Context, mount estate.Mount) (map[string]account.RotationSchedule, error) {
+	names, err := e.Engine.List(ctx, mount.Path, "policies")
 	if err != nil {
 		return nil, err
 	}
 
 	schedules := map[string]account.RotationSchedule{}
 	for _, name := range names {
+		if !slices.ContainsFunc(mount.Statuses, func(s estate.Status) bool { return s.Policy == name && !s.Unreadable() }) {
+			continue
+		}
+
 		var s account.RotationSchedule
-		if err := e.Engine.Read(ctx, mount, "policies/"+name, nil, &s); err != nil {
+		if err := e.Engine.Read(ctx, mount.Path, "policies/"+name, nil, &s); err != nil {
 			return nil, err
 		}
 		schedules[name] = s

@@ -232,7 +232,11 @@ const usePerUserMaxAge = -1
 // finish returns the inventory's rows, ordered by name. Call it after the last event has been added.
 func (c *complianceCalculator) finish(mount estate.Mount, now time.Time) []User {
 	for _, status := range mount.Statuses {
-		c.addStatus(c.ensureTimeline(status.Name), status, now)
+		if t := c.ensureTimeline(status.Name); status.Unreadable() {
+			c.addUnreadable(t, status, now)
+		} else {
+			c.addStatus(t, status, now)
+		}
 	}
 	for _, d := range mount.Directories {
 		c.addDirectory(d, now)
@@ -335,6 +339,18 @@ func (c *complianceCalculator) addStatus(t *integrationAuditTimeline, status est
 		current.invalidationProved = status.PasswordInvalidated
 	case status.Access == account.AccessToken && !c.period.To.Before(now):
 		current.invalidationProved = current.invalidationProved && status.PasswordInvalidated
+	}
+}
+
+// addUnreadable ends the timeline of an integration whose status has no facts. Its rows are judged as if it had vanished without an event.
+func (c *complianceCalculator) addUnreadable(t *integrationAuditTimeline, status estate.Status, now time.Time) {
+	t.username = cmp.Or(status.Username, t.username)
+	t.serverURL = cmp.Or(status.ServerURL, t.serverURL)
+	t.deleted = time.Time{}
+	c.applyFactsAndJudge(t, nil, "", now)
+
+	for _, r := range t.activeUserRows {
+		r.State = status.State
 	}
 }
 

@@ -146,7 +146,7 @@ func (s *podScope) hasEvent(e Event) bool {
 
 func (s *podScope) hasUser(u User) bool {
 	switch {
-	case s == nil:
+	case s == nil, u.ServerURL == "": // the pod of an unreadable integration may be unknown
 		return true
 	case u.isDirectory():
 		return s.hasService(u.Name, u.ServerURL)

@@ -12,17 +12,27 @@ import (
 // Action is the work of a command for one integration. Like Task.Run, it must honour dryRun and be safe to repeat.
 type Action func(ctx context.Context, status estate.Status, dryRun bool) Result
 
-// Tasks returns a task for each integration.
+// Tasks returns a task for each integration. That of an unreadable one fails, unless a release can repair it.
 func Tasks(selected []estate.Status, action Action) []Task {
 	tasks := make([]Task, len(selected))
 	for i, status := range selected {
-		run := func(ctx context.Context, dryRun bool) Result { return action(ctx, status, dryRun) }
+		run := func(ctx context.Context, dryRun bool) Result {
+			if status.Unreadable() && !status.Held {
+				return UnreadableResult(status)
+			}
+			return action(ctx, status, dryRun)
+		}
 		tasks[i] = Task{Mount: status.Mount, Name: status.Name, Pod: status.ServerURL, Run: run}
 		if status.LastRotation != nil {
 			tasks[i].LastRotationAt = *status.LastRotation
 		}
 	}
 	return tasks
+}
+
+// UnreadableResult returns the result of a command for an integration that needs an unreadable entry.
+func UnreadableResult(s estate.Status) Result {
+	return Resultf(Failed, "%s", s.Message).WithDefaultRepairCommand(s.RepairCommand)
 }
 
 // integrationSettings holds the settings of an integration that its status does not show.

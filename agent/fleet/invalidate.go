@@ -35,7 +35,7 @@ func (r Rotator) RunThenInvalidatePasswords(
 		return results
 	}
 
-	toInvalidate := slices.DeleteFunc(slices.Clone(selected), func(s estate.Status) bool { return !hasPasswordToInvalidate(s) })
+	toInvalidate := slices.DeleteFunc(slices.Clone(selected), func(s estate.Status) bool { return s.Unreadable() || !hasPasswordToInvalidate(s) })
 	if len(toInvalidate) == 0 {
 		return results
 	}

@@ -80,10 +80,30 @@ func (s Selection) Select(statuses []estate.Status) ([]estate.Status, error) {
 		}
 	}
 
+	selected = s.withUnreadable(selected, statuses)
 	if len(selected) == 0 {
 		return nil, fmt.Errorf("%w, because none matches the whole selection: the command status lists all integrations", ErrEmpty)
 	}
 	return selected, nil
+}
+
+// withUnreadable returns selected together with the unreadable integrations that may match too, because their statuses lack a field that
+// the selection asks for. Otherwise a command for a whole pod could succeed without one of its users.
+func (s Selection) withUnreadable(selected, all []estate.Status) []estate.Status {
+	if !slices.ContainsFunc(all, estate.Status.Unreadable) {
+		return selected
+	}
+
+	byKnownFields, _ := estate.Select(all,
+		estate.Criterion{FindMatches: estate.NameMatcher(all), Patterns: s.Names},
+		estate.Criterion{FindMatches: estate.StateMatcher(all), Patterns: s.States})
+	for _, status := range byKnownFields {
+		same := func(other estate.Status) bool { return other.Mount == status.Mount && other.Name == status.Name }
+		if status.Unreadable() && (status.ServerURL == "" || len(s.Signers) > 0) && !slices.ContainsFunc(selected, same) {
+			selected = append(selected, status)
+		}
+	}
+	return selected
 }
 
 // checkAmbiguity returns an error if a name that is not a pattern stands for several integrations.

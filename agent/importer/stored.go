@@ -56,6 +56,10 @@ func (u User) passwordField(id account.ID) string {
 
 // replaceRefusedPasswords handles a user that is already stored. It replaces a password only if Oracle refuses the stored one.
 func (t *targetMount) replaceRefusedPasswords(ctx context.Context, u User, s estate.Status, dryRun bool) fleet.Result {
+	if s.Unreadable() {
+		return fleet.UnreadableResult(s)
+	}
+
 	stored := storedAccounts(s)
 	if s.Access == account.AccessToken {
 		if stored[0].cannotLogIn() {

@@ -74,6 +74,9 @@ func (f *Findings) addDirectoryExpiry(key, name string, d estate.Directory, now 
 		Name:            name,
 		ServerURL:       d.URL,
 	}
+	if d.Frozen {
+		due.Text += " " + wording.FreezeCause
+	}
 	if d.ExpiryUrgent(now) {
 		due.Severity = account.SeverityCritical
 	}

@@ -152,6 +152,8 @@ func (s *Store) storeAuditEvents(ctx context.Context, events ...account.AuditEve
 		}
 		if err != nil {
 			s.allAuditEventsCopied.Store(false)
+		}
+		if err != nil && !errors.Is(err, errSetAside) { // a copy that is set aside must not stop the others
 			return err
 		}
 	}

@@ -292,6 +292,9 @@ func (c *Cache) DirectoryStatus(mount, name string, k CachedDirectory, now time.
 	policy := c.DirectoryPolicy(k.Entry)
 	end := c.Config().PasswordsEnd()
 	d.Mount = shell.Mount(mount)
+	if c.DirectorySnapshot(name, k).Frozen() {
+		d.FrozenByPolicy = k.Entry.Policy
+	}
 	d.HoldsGeneratedPassword = k.Entry.HoldsGeneratedPassword()
 	d.PasswordExpiry = policy.ExpiryTimes(k.Entry.EffectivePasswordSetTime())
 	d.SecretExpiry = policy.ClientSecretExpiry(k.Entry.ClientSecretAge().SetTime())
@@ -352,6 +355,8 @@ func (c *Cache) DirectorySnapshot(name string, k CachedDirectory) account.Snapsh
 			Username:           entry.UserOrClientID,
 			ServerURL:          entry.URL,
 			Rotation:           state,
+			NoAutoRotate:       entry.Policy == "",
+			Policy:             entry.Policy,
 			PasswordSetAt:      entry.EffectivePasswordSetTime(),
 			CredentialStoredAt: entry.EffectivePasswordSetTime(),
 		},
