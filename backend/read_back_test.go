@@ -115,7 +115,7 @@ func TestEveryFieldOfDirectoryIsReadBack(t *testing.T) {
 		isOutput: {
 			"secret_set", "state", "message", "action", "warnings", "last_success_time", "held_since", "rotation_phase",
 			"last_rotation_time", "last_rotation_error", "rotated", "password_expiry_time", "next_rotation_time", "own_pods",
-			"client_secret_expiry_time", "audit_users", "reason",
+			"client_secret_expiry_time", "audit_users", "reason", "disable_automated_rotation",
 		},
 	}
 

@@ -21,6 +21,7 @@ var contract = map[string][]string{
 	"oracle_financials_signer_severity":                                   {"mount", "signer", "severity"},
 	"oracle_financials_directory_state":                                   {"mount", "directory", "state"},
 	"oracle_financials_credential_password_expiry_timestamp_seconds":      {"mount", "name"},
+	"oracle_financials_credential_password_expiry_unknown":                {"mount", "name"},
 	"oracle_financials_credential_client_secret_expiry_timestamp_seconds": {"mount", "name"},
 	"oracle_financials_credential_last_check_timestamp_seconds":           {"mount", "name"},
 	"oracle_financials_credential_last_success_timestamp_seconds":         {"mount", "name"},

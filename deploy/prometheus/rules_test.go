@@ -144,6 +144,9 @@ func TestWarningsDirectoriesAndSignersHaveAlerts(t *testing.T) {
 		if strings.Contains(r.Expr, "credential_held == 1") { // equivalent to this reason
 			told["credential_reason "+string(account.ReasonLoginsHeld)] = true
 		}
+		if strings.Contains(r.Expr, "credential_password_expiry_unknown") { // also set while another reason hides this one
+			told["credential_reason "+string(account.ReasonExpiryUnknown)] = true
+		}
 	}
 
 	for _, reason := range account.Reasons() {

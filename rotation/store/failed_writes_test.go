@@ -68,7 +68,7 @@ func TestFailedButAppliedWriteIsNoticed(t *testing.T) {
 		}
 
 		time.Sleep(24 * time.Hour)
-		if status := m.Read("status/gl"); status["state"] != "ok" || m.Logins() > 30 {
+		if status := m.Read("status/gl"); status["state"] != "ok" || m.Logins() > 110 {
 			t.Errorf("after a day and %d logins status answered %v", m.Logins(), status)
 		}
 	})

@@ -53,7 +53,7 @@ func TestFailedButAppliedCreateIsSwept(t *testing.T) {
 				}
 
 				time.Sleep(3 * time.Hour)
-				if n := m.Logins(); n < 2 || n > 4 {
+				if n := m.Logins(); n < 11 || n > 14 {
 					t.Errorf("in three hours it was checked %d times", n)
 				}
 				if status := m.Read("status/gl"); status["state"] != "ok" {

@@ -25,7 +25,7 @@ func setDisabled(name string, disabled bool) cacheEdit {
 }
 
 func newCacheOf(size int) *Cache {
-	c := &Cache{}
+	c := newCache(jsonStorage{unreadable: &unreadableKeys{}})
 	c.install(emptyMount(), 0, 0)
 	for n := range size {
 		c.apply(setDisabled(fmt.Sprint(n), false))

@@ -14,7 +14,7 @@ import (
 func TestChangedReportsEveryWrite(t *testing.T) {
 	t.Parallel()
 	const names, rounds, followers = 200, 120, 3
-	v := &Cache{mountData: emptyMount(), deletionRevisions: map[string]int64{}}
+	v := newCache(jsonStorage{unreadable: &unreadableKeys{}})
 	v.install(emptyMount(), 0, 0)
 	var written atomic.Bool
 	var work sync.WaitGroup

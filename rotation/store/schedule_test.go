@@ -18,8 +18,8 @@ func TestSweepFollowsCheckSchedule(t *testing.T) {
 		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, &logical.InmemStorage{})
 		m.Write()
 		time.Sleep(24 * time.Hour)
-		if n := m.Logins(); n < 25 || n > 27 {
-			t.Errorf("in a day of hourly checks, each up to a tenth early, it logged in %d times", n)
+		if n := m.Logins(); n < 97 || n > 107 {
+			t.Errorf("in a day of checks every 15 minutes, each up to a tenth early, it logged in %d times", n)
 		}
 
 		m.Put("policies/default", map[string]any{"check_schedule": "30 2 * * *"})

@@ -122,6 +122,7 @@ func TestBackgroundWorkDoesNotUseRequestIndex(t *testing.T) {
 			"check/gl", mounttest.CallLookUp, time.Minute,
 		},
 		"a request for a token": {func(m *mounttest.Mount) {
+			m.Put("policies/default", map[string]any{"check_period": "1h"}) // no check renews the token meanwhile
 			m.AddSigner(nil)
 			m.Patch("integrations/gl", map[string]any{"signer": "fin"})
 			m.Advance(16 * time.Minute) // the first token has ended
