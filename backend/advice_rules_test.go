@@ -84,7 +84,7 @@ var adviceRules = map[string]func(advised) bool{
 		return !a.rotates() || a.Standby != nil || a.scheduled() || a.Integration.Rotation.MayHaveChangedPassword()
 	},
 	"a disabled integration stores a changed password first": func(a advised) bool {
-		return !a.Integration.Disabled || a.Integration.NoPassword || storesFirst.in(a.Message)
+		return !a.Integration.Disabled || a.Integration.NoPassword || a.Unreadable != nil || storesFirst.in(a.Message)
 	},
 	"a rejected password is not just enabled": func(a advised) bool {
 		return !a.Refusal().StoredPasswordRefused || !strings.Contains(a.RepairCommand, "integrations/gl disabled=false")

@@ -52,6 +52,9 @@ var exceptions = map[string]func(hiding) bool{
 		ended := slices.Contains([]string{"expired early", "must change", "rotation unresolved", "rotation unsettled"}, h.hider)
 		return ended && h.loss == noReminder && h.both.Critical()
 	},
+	"the expiry follows from the entry that cannot be read, so it is not known; the alert for that is critical": func(h hiding) bool {
+		return h.both.Reason == account.ReasonStorageUnreadable && h.both.Critical() && h.loss == noReminder
+	},
 	"applications read only tokens, which work, so a refused password and its further problems are a warning": func(h hiding) bool {
 		ofPassword := []string{"expires in two days", "expires today", "logins unanswered", "proxy stopped", "rotation unverified", "rotation unsettled"}
 		return h.kind == "moved" && slices.Contains(ofPassword, h.hidden) &&

@@ -139,6 +139,28 @@ func TestDamagedEntryStopsOnlyWhatNeedsIt(t *testing.T) {
 	}
 }
 
+// TestAccessCanBeRevokedDespiteDamage disables an integration whose password creds/ still serves.
+func TestAccessCanBeRevokedDespiteDamage(t *testing.T) {
+	t.Parallel()
+	for _, key := range []string{"policy/own", "directory/domain", "signer/fin", "config", "ledger", "record/gl", "history/gl"} {
+		for how, damage := range damages() {
+			t.Run(key+" "+how, func(t *testing.T) {
+				t.Parallel()
+				withFaultyMount(t, func(m faultyMount) {
+					damage(m, strings.Replace(key, "ledger", m.ledger, 1))
+					m.Restart()
+					m.Read("creds/gl")
+
+					m.Patch("integrations/gl", map[string]any{"disabled": true})
+					if code, text := m.StatusOf(logical.ReadOperation, "creds/gl", nil); code == 200 {
+						t.Errorf("creds/ answers %d %s after the integration was disabled", code, text)
+					}
+				})
+			})
+		}
+	}
+}
+
 func TestDamageWhileRunningReachesTheReport(t *testing.T) {
 	t.Parallel()
 	withFaultyMount(t, func(m faultyMount) {

@@ -33,6 +33,7 @@ func TestRecoveryAfterLockMistakenForEndOfPasswordLogins(t *testing.T) {
 						m.Patch("integrations/gl", map[string]any{"directory": "idm"})
 					}
 					addSigner(m, nil)
+					m.Patch("integrations/gl", map[string]any{"password_set_time": time.Now().Format(time.RFC3339)})
 					m.Put("policies/default", map[string]any{"check_period": "1h"})
 					m.Advance(2 * day)
 					mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
