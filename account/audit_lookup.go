@@ -33,7 +33,7 @@ func (s Snapshot) ShowsPasswordSetElsewhere(status oracle.UserStatus, own OwnPas
 
 	// The two clocks may differ, so a date soon after the engine's request can be the engine's own, unless that has shown already.
 	afterOwn := set.After(own.LastAt.Add(clock.MaxStep))
-	ownSeen := !seen.Before(own.LastAt.Truncate(time.Second))
+	ownSeen := !seen.Before(own.LastAt.Truncate(time.Second)) && set.Sub(own.LastAt) >= time.Second
 	replacesStored := rotation.StoredPasswordEverWorked && s.Refusal().Charged && s.Ledger.PasswordDateChanged(status)
 
 	switch {

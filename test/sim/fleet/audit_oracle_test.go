@@ -129,6 +129,20 @@ func TestOwnChangesAreNotRecordedAsOutsideChanges(t *testing.T) {
 	})
 }
 
+func TestOwnChangeInTheSecondOfAnotherIsNoOutsideChange(t *testing.T) {
+	withWatchedUser(t, func(m *mounttest.Mount) {
+		m.AddSigner(nil)
+		m.Patch("integrations/gl", fields{"signer": "fin"})
+		time.Sleep(time.Until(time.Now().Truncate(time.Second).Add(time.Second)))
+		mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Outside-Horse-1"))
+		m.Patch("integrations/gl", fields{"password": "Outside-Horse-1"})
+		time.Sleep(100 * time.Millisecond)
+		m.Put("retire/gl", fields{"invalidate": true, "force": true})
+		m.Advance(2 * time.Minute)
+		wantOracleEvents(m, "after the invalidation", glChanged)
+	})
+}
+
 func TestOwnChangeThatShowsLateIsNoOutsideChange(t *testing.T) {
 	withWatchedUser(t, func(m *mounttest.Mount) {
 		m.Client.After(func(*mounttest.Call) {
