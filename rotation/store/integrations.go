@@ -207,16 +207,19 @@ func (s *Store) LoadLedger(ctx context.Context, user account.ID) (lockout.Ledger
 	return ledger, err
 }
 
-// StoreLedger stores a user's ledger. The caller must hold the account's lock. A damaged ledger stays in storage until a count_reset, so
-// StoreLedger then drops the change, or fails if that is the charge without which no login may be sent.
+// StoreLedger stores a user's ledger. The caller must hold the account's lock.
+//
+// A damaged ledger stays in storage until a count_reset, so StoreLedger drops the change, or fails if that is the charge without which no
+// login may be sent. Only a reader's refused test replaces it, with a ledger that still counts four and more. If that refusal were lost, each
+// new reader would test the password again.
 func (s *Store) StoreLedger(ctx context.Context, user account.ID, ledger lockout.Ledger) error {
 	switch bad, _ := s.disk.unreadableLedger(user); {
-	case !bad.damaged:
-		return s.writeLedger(ctx, user, ledger, &ledgerEntry{Account: user, Ledger: ledger})
-	case ledger.AnyPending():
+	case bad.damaged && ledger.AnyPending():
 		return errors.New("this user's count of failed logins is damaged in storage: reset the count in Oracle, and send count_reset=true")
+	case bad.damaged && len(ledger.Charges) == 0:
+		return nil
 	}
-	return nil
+	return s.writeLedger(ctx, user, ledger, &ledgerEntry{Account: user, Ledger: ledger})
 }
 
 // DeleteLedger deletes a user's ledger.

@@ -106,6 +106,32 @@ func TestProxySendsNoUnverifiedPasswordAsTheFifthLogin(t *testing.T) {
 	})
 }
 
+// Each new proxy tests the password once, so the engine must remember a refusal although the ledger is damaged.
+func TestRestartedProxiesLockNobodyWhoseLedgerIsDamaged(t *testing.T) {
+	playWritten(t, func(w *world) {
+		w.stopVault(false)
+		ledgers, err := w.storage.List(w.t.Context(), "ledger/")
+		mounttest.Must(w.t, err)
+		for _, key := range ledgers {
+			mounttest.Must(w.t, w.storage.Put(w.t.Context(), &logical.StorageEntry{Key: "ledger/" + key, Value: []byte("{cut")}))
+		}
+		w.startVault()
+		mounttest.AssertFields(w.t, "before", w.read("status/gl"), fields{"reason": "storage_unreadable"})
+
+		w.run(step{action: changeOutside}, burst)
+		for range 4 {
+			w.run(step{action: restart}, burst)
+			w.stopVault(false)
+			w.startVault()
+		}
+
+		w.wantFailedLogins("in the end", 3)
+		mounttest.AssertFields(w.t, "after", w.read("status/gl"), fields{"severity": "critical", "state": "rejected"})
+		w.try(logical.UpdateOperation, "reconcile/gl", fields{"action": "release"})
+		w.wantFailedLogins("after a release without count_reset", 3)
+	})
+}
+
 func (w *world) addOtherIntegration() {
 	mounttest.Must(w.t, w.pod.AddUser(oraclesim.User{Name: "API_AP", Password: firstPassword}))
 	_, err := w.operate(logical.UpdateOperation, "integrations/ap",
