@@ -81,6 +81,9 @@ func ineffectiveScheduleWarnings(cache *store.Cache, policy string, next account
 	}) {
 		s, _ := cache.Snapshot(name)
 		s = s.WithMount(string(shell.AnyMount))
+		if next.DisableAutomatedRotation && !s.Policy.DisableAutomatedRotation { // whoever begins a freeze needs no warning of it
+			continue
+		}
 		if warning := wording.ScheduleWarning(withPolicy(s, next), now); warning != "" && warning != wording.ScheduleWarning(s, now) {
 			first = cmp.Or(first, "for "+name+", "+warning)
 			names = append(names, name)

@@ -15,7 +15,8 @@ func (t messageInput) unreadable() diagnosis {
 
 	if !e.Damaged {
 		return because("Vault's storage cannot read "+e.What+", so the engine neither checks nor rotates.").withEffect(effect).
-			do("It reads the entry again each minute, and says what to do if the error lasts for ten. Look for the cause in Vault's log.", action{})
+			do("It reads the entry again each minute. Look for the cause in Vault's log. If the error lasts for ten minutes, `"+
+				t.Mount.Read("status/"+t.Integration.Name)+"` says how to repair the entry.", action{})
 	}
 
 	d := because(sentence(e.What + " is damaged in Vault's storage, so the engine neither checks nor rotates")).withEffect(effect)

@@ -87,7 +87,6 @@ func Set(e *engine.Client, fields engine.Fields) Action {
 
 		var written struct {
 			NextRotation string `json:"next_rotation_time"`
-			Frozen       bool   `json:"disable_automated_rotation"`
 		}
 		warnings, err := patch(ctx, s.Mount, "integrations/"+s.Name, fields, &written)
 		if err != nil {
@@ -95,9 +94,9 @@ func Set(e *engine.Client, fields engine.Fields) Action {
 		}
 
 		turnsRotationOn := fields["auto_rotate"] == true && stored["password_set"] == true
-		if turnsRotationOn && written.NextRotation == "" && !written.Frozen && !slices.Contains(warnings, noDryRunWarning) {
+		if turnsRotationOn && written.NextRotation == "" && !slices.Contains(warnings, noDryRunWarning) {
 			warnings = append(warnings, "no rotation is scheduled yet: check that it has a directory, "+
-				"and a policy with rotate_before_expiry, rotation_period or rotation_schedule")
+				"and a policy with rotate_before_expiry, rotation_period or rotation_schedule that is not frozen")
 		}
 		return result.withWarnings(warnings...)
 	}

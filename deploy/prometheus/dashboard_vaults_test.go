@@ -64,7 +64,7 @@ func valuesOf(name string, turn int) string {
 		return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(name, part) })
 	}
 	switch {
-	case has("rotation_failed", "unenforced", "directory_expiring", "planned_change") && turn%2 == 0:
+	case has("rotation_failed", "unenforced", "unknown", "directory_expiring", "planned_change") && turn%2 == 0:
 		return ""
 	case has("_total"):
 		return fmt.Sprint("0 ", turn+1)

@@ -263,7 +263,8 @@ func TestOpenCriticalAlertStaysDuringPlannedChange(t *testing.T) {
 		alertIsShared := state == account.StateUnreachable || slices.Contains([]account.Reason{
 			account.ReasonPasswordLoginsEnded, account.ReasonCertificateExpired, account.ReasonSignerDisabled, account.ReasonSignerTrouble,
 		}, reason)
-		if alertIsShared || !slices.Contains(reason.Severities(), account.SeverityCritical) {
+		showsDespiteChange := reason == account.ReasonStorageUnreadable
+		if alertIsShared || showsDespiteChange || !slices.Contains(reason.Severities(), account.SeverityCritical) {
 			continue
 		}
 

@@ -191,7 +191,7 @@ func TestDirectoryExpiryIsOneAlert(t *testing.T) {
 					"policy":            "own",
 					"password_set_time": mounttest.FormatTime(set),
 				}))
-				m.Write(map[string]any{"directory": "pod"})
+				m.Write(map[string]any{"directory": "pod", "password_set_time": mounttest.FormatTime(time.Now().Add(-time.Hour))})
 				r.run(m, 40, step)
 			})
 

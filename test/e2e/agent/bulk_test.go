@@ -171,6 +171,7 @@ func TestBulkReleaseLiftsTheHoldsOfAPod(t *testing.T) {
 	f.operator.wantExit(2, "check", "--all")
 
 	f.pod.Pod().ClearFaults()
+	time.Sleep(time.Second) // the command proves a release by a later last_success_time, which counts in seconds
 	f.runIdle("release plain --dry-run", 0, "plain=planned")
 	f.run("release plain", 0, "plain=done")
 	f.Read("status/gl").Has(e2etest.Fields{"held": true})
