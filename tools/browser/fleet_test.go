@@ -217,6 +217,7 @@ func (s *story) addIntegrations() {
 			entry["modules"] = "GL,FA"
 		case name == promotedOne: // only Fusion shows roles
 			entry["directory"] = "fusion-prod"
+			entry["password_set_time"] = mounttest.FormatTime(set)
 		case stage == "prod" && i >= 35:
 			entry["signer"] = "fin"
 		}

@@ -66,6 +66,7 @@ func newCompany(t *testing.T) *company {
 	c.values = []string{
 		"oracle-financials/", c.Path + "/", "secret/", c.kv + "/", "allowed_usernames=", "ca_cert=@ca.pem allowed_usernames=",
 		" import ", " import --set ca_cert=@ca.pem ",
+		`"0 2 10 * *"`, fmt.Sprintf(`"0 2 %d * *"`, time.Now().UTC().AddDate(0, 0, 25).Day()), // the next window is equally far on any date
 	}
 
 	sheet, authorities := "\uFEFFProduction users;;\r\n\r\nAccount;Password;Modules;Owner\r\n", ""
@@ -83,7 +84,7 @@ func newCompany(t *testing.T) *company {
 		for i := range count {
 			age := 10
 			if i < 2 {
-				age = 72 // due for rotation under the guide's policy
+				age = 72 // expires before the next window
 			}
 			u := oraclesim.User{Name: fmt.Sprintf("INT_%d", i), Password: e2etest.NewPassword(), PasswordSet: time.Now().AddDate(0, 0, -age)}
 			modules := "GL,AP"
@@ -160,7 +161,7 @@ func (c *company) finishPod(pod string, steps []step) {
 	before := map[string]func(){
 		"vault patch":      func() { c.trustSigner(pod) },
 		"auto_rotate=true": func() { c.moveApplications(pod) },
-		"agent retire":     func() { c.awaitRotations(pod) },
+		"agent retire":     func() { c.rotateWarned(pod) },
 	}
 
 	var exports string
@@ -199,15 +200,11 @@ func (c *company) moveApplications(pod string) {
 	c.moved[pod] = true
 }
 
-// awaitRotations waits until the pod's passwords that are due have been rotated.
-func (c *company) awaitRotations(pod string) {
-	deadline := time.Now().Add(e2etest.WaitLimit)
+// rotateWarned rotates the pod's passwords whose status warns that they expire before the next window.
+func (c *company) rotateWarned(pod string) {
 	for name, u := range c.users {
-		for u.pod == c.pods[pod] && u.due && c.Read("status/" + name).Data["last_rotation_time"] == nil {
-			c.run("operator", "oracle-financials-agent sweep", 0)
-			if time.Now().After(deadline) {
-				c.T.Fatalf("%s was due, but was not rotated", name)
-			}
+		if u.pod == c.pods[pod] && strings.Contains(c.Read("status/"+name).Text("warnings"), "before the next rotation") {
+			c.run("operator", "oracle-financials-agent rotate --yes "+name, 0)
 		}
 	}
 }
