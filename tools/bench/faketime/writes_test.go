@@ -16,8 +16,8 @@ func TestDailyWrites(t *testing.T) {
 		Signer: writesInADay(t, engine.Fields{"directory": "domain", "signer": "fin"}),
 	}
 
-	// A check records its login before and after it, and stores its result. A day has at least 23 checks, however they are spread.
-	const least, most = 23 * 3, 250
+	// A check records its login before and after it, and stores its result. A day has at least 95 checks, however they are spread.
+	const least, most = 95 * 3, 800
 	alone, domain, signer := got.Alone.PerIntegration, got.Domain.PerIntegration, got.Signer.PerIntegration
 	if alone < least || domain <= alone || signer <= domain || signer > most {
 		t.Errorf("got %+v, want a rising number of writes for each integration, from %d to %d", got, least, most)
