@@ -57,6 +57,10 @@ func TestBudgetsHoldAtDefaultPeriod(t *testing.T) {
 		}
 		t.Run(story.name, func(t *testing.T) {
 			t.Parallel()
+			if story.oneMore != "" {
+				story.mails++
+				story.critical++
+			}
 			messages := withoutDeadline(t, playAtDefault(t, story.play))
 			checkBudget(t, story, messages)
 			checkEnds(t, story, messages)

@@ -3,14 +3,9 @@
 package inbox_test
 
 import (
-	"net/http"
-	"strings"
 	"time"
 
-	"vault-plugin-secrets-oracle-financials/agent/receiver"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-	"vault-plugin-secrets-oracle-financials/internal/clock"
-	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
 // A story is something that happens to an installation, with the most mails that it may send. Ends are included, but not the
@@ -27,7 +22,9 @@ type story struct {
 	split bool
 	// migrates is set if problems may end because a directory is deleted, or because a signer gives a rejection another reason.
 	migrates bool
-	play     func(*site)
+	// oneMore says what checks at the default period see and hourly ones miss. That costs one more mail, which may be critical.
+	oneMore string
+	play    func(*site)
 }
 
 // promised names the stories whose budgets must hold at both periods in every run. make soak plays all stories at both.
@@ -53,7 +50,7 @@ var stories = []story{
 	{name: "directory-expires", mails: 6, critical: 2, play: directoryExpires},
 	{name: "foreign-failures", mails: 8, play: foreignFailures},
 
-	{name: "expiry-ignored", mails: 7, critical: 3, play: expiryIgnored},
+	{name: "expiry-ignored", mails: 7, critical: 3, oneMore: "the refusal before the repair", play: expiryIgnored},
 	{name: "undated-password", mails: 6, critical: 1, play: undatedPassword},
 	{name: "undated-pod", mails: 5, critical: 1, play: undatedPod},
 	{name: "undated-entry-damaged", mails: 4, critical: 1, play: undatedEntryDamaged},
@@ -81,10 +78,13 @@ var stories = []story{
 	{name: "window-missed-twice", mails: 3, play: windowMissedTwice},
 	{name: "window-missed-in-outage", mails: 4, critical: 1, play: windowMissedInOutage},
 	{name: "rotations-stop", mails: 8, play: rotationsStop},
-	{name: "locked-after-release", mails: 9, critical: 5, split: true, play: lockedAfterRelease(0, 7)},
-	{name: "two-locked-after-late-release", mails: 11, critical: 7, split: true, play: lockedAfterRelease(26*time.Hour, 1, 18)},
+	{name: "locked-after-release", mails: 9, critical: 5, split: true, oneMore: "the group an hour later", play: lockedAfterRelease(0, 7)},
+	{
+		name: "two-locked-after-late-release", mails: 11, critical: 7, split: true, oneMore: "other first members",
+		play: lockedAfterRelease(26*time.Hour, 1, 18),
+	},
 	{name: "logins-unanswered", mails: 4, critical: 3, play: loginsUnanswered},
-	{name: "pair-after-outage", mails: 4, critical: 1, play: pairAfterOutage},
+	{name: "pair-after-outage", mails: 4, critical: 1, oneMore: "a refused standby", play: pairAfterOutage},
 	{name: "pair-after-refresh", mails: 6, critical: 2, play: pairAfterRefresh},
 	{name: "rejected-before-swap", mails: 3, critical: 1, play: rejectedBeforeSwap},
 	{name: "stored-without-login", mails: 2, critical: 1, play: storedWithoutLogin(newPassword)},
@@ -93,7 +93,7 @@ var stories = []story{
 	{name: "copy-falls-behind", mails: 2, play: copyFallsBehind},
 
 	{name: "program-and-module", mails: 6, play: programAndModule(6*time.Hour, 6*time.Hour)},
-	{name: "busy-program-and-module", mails: 5, play: programAndModule(30*time.Minute, day)},
+	{name: "busy-program-and-module", mails: 5, oneMore: "a check without a foreign failure", play: programAndModule(30*time.Minute, day)},
 	{name: "group-hides-standby", mails: 4, unrepaired: true, play: groupHidesStandby},
 	{name: "locked-after-repair", mails: 7, critical: 4, unrepaired: true, play: lockedAfterRepair},
 	{name: "pod-refuses-with-six-hour-checks", mails: 11, critical: 8, play: podRefusesWithRareChecks(6*time.Hour, nil)},
@@ -144,8 +144,14 @@ var stories = []story{
 	{name: "domain-keeps-failing", mails: 2, play: keepsFailing(domainDirectory, integrations, 12*time.Minute)},
 	{name: "signer-fails-briefly-for-one", play: failsBriefly(signer, 1, mounttest.Unavailable, shortFault)},
 	{name: "signer-fails-briefly", play: failsBriefly(signer, integrations, mounttest.Unavailable, shortFault)},
-	{name: "signer-keeps-failing-for-one", mails: 2, critical: 1, play: keepsFailing(signer, 1, 170*time.Minute)},
-	{name: "signer-keeps-failing", mails: 2, critical: 1, play: keepsFailing(signer, integrations, 75*time.Minute)},
+	{
+		name: "signer-keeps-failing-for-one", mails: 2, critical: 1, oneMore: "a token that is still valid",
+		play: keepsFailing(signer, 1, 170*time.Minute),
+	},
+	{
+		name: "signer-keeps-failing", mails: 2, critical: 1, oneMore: "a token that is still valid",
+		play: keepsFailing(signer, integrations, 75*time.Minute),
+	},
 	{name: "pair-module-fails-briefly", play: failsBriefly(moduleOfPair, 1, mounttest.Unavailable, shortFault)},
 	{name: "pair-module-keeps-failing", mails: 2, play: keepsFailing(moduleOfPair, 1, 50*time.Minute)},
 	{name: "module-fails-for-one-user", mails: 2, play: moduleFailsForOneUser},
@@ -165,298 +171,4 @@ var stories = []story{
 	{name: "secret-yearly-limit-for-one", mails: 2, play: yearlyLimit(1)},
 	{name: "secret-yearly-limit", mails: 2, play: yearlyLimit(integrations)},
 	{name: "secret-yearly-limit-ignored", mails: 14, unrepaired: true, play: yearlyLimitIgnored},
-}
-
-// installWithOldPassword is like install, but the password of the first integration has the given age.
-func (s *site) installWithOldPassword(age time.Duration) {
-	s.add(1, 1, age, nil)
-	s.add(2, integrations, 0, nil)
-}
-
-func passwordExpires(s *site) {
-	s.installWithOldPassword(59 * day)
-	s.changePassword(s.awaitMail(2*day), 1, false)
-	s.pass(2 * day)
-}
-
-// expiryIgnored lets nobody act before Oracle refuses the password.
-func expiryIgnored(s *site) {
-	s.installWithOldPassword(59 * day)
-	s.pass(31*day - time.Hour)
-	s.changePassword(s.awaitMail(2*time.Hour), 1, false)
-	s.pass(2 * time.Hour)
-}
-
-func elevenExpire(s *site) {
-	s.add(1, 11, 59*day, nil)
-	s.add(12, integrations, 0, nil)
-
-	m := s.awaitMail(2 * day)
-	for n := 1; n <= 11; n++ {
-		m.GroupMembers = m.GroupMembers[min(1, n-1):]
-		s.changePassword(m, n, false)
-	}
-	s.pass(2 * time.Hour)
-}
-
-func (s *site) failFor(length time.Duration, fault oraclesim.Fault) {
-	s.must(s.pod.Inject(fault))
-	s.pass(length)
-	s.pod.ClearFaults()
-}
-
-func podDown(s *site) {
-	s.install(nil)
-	s.failFor(3*time.Hour, mounttest.Unavailable)
-	s.pass(6 * time.Hour)
-}
-
-func podDownWithDirectory(s *site) {
-	s.Put("directories/fusion", s.FusionFields(nil))
-	s.install(fields{"directory": "fusion"})
-	s.failFor(3*time.Hour, mounttest.Unavailable)
-	s.pass(6 * time.Hour)
-}
-
-func podDownAfterOneUnreachable(s *site) {
-	s.install(nil)
-	broken := mounttest.Unavailable
-	broken.User = userOf(1)
-	s.must(s.pod.Inject(broken))
-	s.pass(2*day + 6*time.Hour)
-
-	s.failFor(3*time.Hour, mounttest.Unavailable)
-	s.must(s.pod.Inject(broken))
-	s.pass(6 * time.Hour)
-}
-
-var refusesLogins = oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: http.StatusUnauthorized}
-
-// refuseEverybody lets the pod answer 401 for an hour. Nobody releases a hold, so the engine waits for hold_period.
-func (s *site) refuseEverybody() {
-	s.failFor(time.Hour, refusesLogins)
-	s.pass(day + 6*time.Hour)
-}
-
-func podRefuses(s *site) {
-	s.install(nil)
-	s.refuseEverybody()
-}
-
-// podReleased follows the pod's advice while somebody has left the change of one password unfinished.
-func podReleased(s *site) {
-	s.install(nil)
-	s.failFor(time.Hour, refusesLogins)
-	s.changePassword(s.received()[0], 1, true)
-
-	before, err := s.pod.State(userOf(1))
-	s.must(err)
-	s.paste(s.received()[2])
-	if after, _ := s.pod.State(userOf(1)); after.FailedInARow != before.FailedInARow {
-		s.T.Errorf("the release has sent the replaced password of %s", userOf(1))
-	}
-	s.pass(10 * time.Minute)
-}
-
-func podRefusesWithDomain(s *site) {
-	s.installWithDomain()
-	s.refuseEverybody()
-}
-
-// oneRefusedWithDomain lets the pod refuse one user for a while, which its identity domain does not explain.
-func oneRefusedWithDomain(s *site) {
-	s.installWithDomain()
-	fault := refusesLogins
-	fault.User = userOf(1)
-	s.failFor(70*time.Minute, fault)
-	s.pasteWithoutPassword(s.received()[0])
-	s.pass(10 * time.Minute)
-}
-
-func podRefusesAfterThreeRefused(s *site) {
-	s.install(nil)
-	for n := 1; n <= 3; n++ {
-		s.must(s.pod.SetPassword(userOf(n), newPassword))
-	}
-	s.pass(5 * time.Hour)
-	s.refuseEverybody()
-}
-
-func moduleFails(s *site) {
-	s.install(fields{"modules": "GL,AP"})
-	fault := mounttest.Unavailable
-	fault.Path = invoicesPath
-	s.failFor(time.Hour, fault)
-	s.pass(6 * time.Hour)
-}
-
-// lock lets another program lock the user of an integration.
-func (s *site) lock(n int) { s.FailLogins(userOf(n), oraclesim.DefaultLockThreshold) }
-
-// keepLocks turns the pod's automatic unlock off.
-func (s *site) keepLocks() {
-	s.setSwitches(func(switches *oraclesim.Switches) { switches.LockDuration = 7 * day })
-}
-
-func lockRepaired(s *site) {
-	s.keepLocks()
-	s.install(nil)
-	s.lock(1)
-	s.unlock(s.awaitMail(time.Hour), 1)
-	s.pass(3 * time.Hour)
-}
-
-func lockedEachHour(s *site) {
-	s.installWithDomain()
-	s.must(s.pod.SetPassword(userOf(1), newPassword))
-	for range 12 {
-		s.lock(1)
-		s.pass(time.Hour + 10*time.Minute)
-	}
-}
-
-func directoryExpires(s *site) {
-	set := time.Now().Add(-59 * day)
-	s.Put("directories/fusion", s.FusionFields(fields{"password_set_time": clock.Stamp(set)}))
-	s.add(1, integrations, 0, fields{"directory": "fusion"})
-	s.pass(30*day - time.Hour)
-	s.paste(s.awaitMail(2 * time.Hour))
-	s.pass(2 * time.Hour)
-}
-
-func foreignFailures(s *site) {
-	s.installWithDomain()
-	for range 7 * 4 {
-		s.FailLogins(userOf(1), 1)
-		s.pass(6 * time.Hour)
-	}
-	s.pass(day)
-}
-
-// refusal lets a colleague change a password in Fusion.
-func refusal(s *site) {
-	s.install(nil)
-	s.must(s.pod.SetPassword(userOf(1), newPassword))
-	s.changePassword(s.awaitMail(time.Hour), 1, false)
-	s.pass(2 * time.Hour)
-}
-
-// lockVisibly locks a user whose identity domain shows that, and returns the mail, which has to name the integration within minutes.
-func (s *site) lockVisibly(n int) receiver.Message {
-	s.lock(n)
-	m := s.awaitMail(7 * time.Minute)
-	if m.Name != nameOf(n) {
-		s.T.Errorf("the mail after the lock of %s is %q", nameOf(n), m.Title)
-	}
-	return m
-}
-
-func lockWithDomain(s *site) {
-	s.keepLocks()
-	s.installWithDomain()
-	m := s.lockVisibly(1)
-	s.must(s.pod.Unlock(userOf(1)))
-	s.paste(m)
-	s.pass(3 * time.Hour)
-}
-
-func fourLocks(s *site) {
-	s.keepLocks()
-	s.installWithDomain()
-	for n := 1; n <= 4; n++ {
-		s.lockVisibly(n)
-		s.pass(25 * time.Minute)
-	}
-
-	for n := 1; n <= 4; n++ {
-		s.must(s.pod.Unlock(userOf(n)))
-	}
-	s.pass(3 * time.Hour)
-}
-
-func pairWithCopies(s *site) {
-	s.Put("directories/fusion", s.FusionFields(nil))
-	s.add(1, 1, 59*day, fields{
-		"directory":        "fusion",
-		"auto_rotate":      false,
-		"standby_username": mounttest.StandbyUser,
-		"standby_password": mounttest.StandbyPassword,
-	})
-	s.add(2, integrations, 0, nil)
-	s.paste(s.awaitMail(2 * day))
-	s.pass(2 * time.Hour)
-}
-
-// abandonedChange lets a colleague finish a change whose operator has left after the step in Fusion.
-func abandonedChange(s *site) {
-	s.installWithOldPassword(59 * day)
-	s.changePassword(s.awaitMail(2*day), 1, true)
-	s.awaitMail(15 * time.Minute)
-	s.changePassword(s.awaitMail(time.Hour), 1, false)
-	s.pass(3 * time.Hour)
-}
-
-// inNamespace has a mail with a command of the agent, and one with a vault command.
-func inNamespace(s *site) {
-	s.vault.API.SetNamespace("finance")
-	refusal(s)
-
-	s.must(s.pod.SetPrivilege(userOf(2), oraclesim.GeneralLedger, oraclesim.AccessDenied))
-	m := s.awaitMail(time.Hour)
-	s.must(s.pod.SetPrivilege(userOf(2), oraclesim.GeneralLedger, oraclesim.AccessGranted))
-	s.paste(m)
-	s.pass(time.Hour)
-}
-
-// explain lets every 401 to a password have the given text, which the simulator's has not.
-func (s *site) explain(text string) {
-	s.Client.After(func(call *mounttest.Call) {
-		if call.Findings.Cause.HTTPStatus == http.StatusUnauthorized {
-			call.Findings.Cause.Detail = text
-		}
-	}, mounttest.CallLogin)
-}
-
-func explainedLock(s *site) {
-	s.explain("User account is locked")
-	lockRepaired(s)
-}
-
-func podRefusesWithExplanation(s *site) {
-	s.explain("Sign-in is suspended.")
-	podRefuses(s)
-}
-
-func maintenancePage(s *site) {
-	s.add(1, 1, 17*day, nil)
-	s.failFor(4*time.Hour+20*time.Minute, oraclesim.Fault{Kind: oraclesim.FaultMaintenancePage})
-	s.pass(3 * time.Hour)
-}
-
-func deletedUser(s *site) {
-	s.installWithDomain()
-	s.must(s.pod.RemoveUser(userOf(1)))
-	s.changePassword(s.awaitMail(time.Hour), 1, false)
-	s.pass(3 * time.Hour)
-}
-
-// lockedStandby returns a story in which a fusion directory cannot show the lock, and somebody follows the last mail after the delay.
-func lockedStandby(delay time.Duration) func(*site) {
-	return func(s *site) {
-		s.keepLocks()
-		s.Put("directories/fusion", s.FusionFields(nil))
-		s.add(1, 1, 9*day, fields{"directory": "fusion", "standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword})
-		s.FailLogins(mounttest.StandbyUser, oraclesim.DefaultLockThreshold)
-		s.awaitMail(2 * time.Hour)
-		s.pass(delay)
-
-		mails := s.received()
-		last := mails[len(mails)-1]
-		s.must(s.pod.Unlock(mounttest.StandbyUser))
-		if strings.Contains(last.Text, "wait 1h") {
-			s.pass(time.Hour)
-		}
-		s.paste(last)
-		s.pass(10 * time.Minute)
-	}
 }
