@@ -213,6 +213,26 @@ func TestDamagedLedgerCountsAsFourUntilCountReset(t *testing.T) {
 	}
 }
 
+func TestDamagedLedgerOfDirectoryIsTold(t *testing.T) {
+	t.Parallel()
+	withFaultyMount(t, func(m faultyMount) {
+		for key, value := range m.Stored() {
+			if strings.HasPrefix(key, "ledger/") && !strings.Contains(strings.ToUpper(value), mounttest.User) {
+				m.overwrite(key, "{cut")
+			}
+		}
+		m.Restart()
+
+		status := m.Read("status/gl")
+		mounttest.AssertFields(t, "status", status, unreadable)
+		mounttest.AssertFields(t, "the other", m.Read("status/other"), map[string]any{"severity": "ok"})
+
+		repair, _ := mounttest.ParseCommand(mounttest.VaultAction(status))
+		m.Ok(repair.Operation, repair.Path, repair.Fields)
+		mounttest.AssertFields(t, "after the repair", m.Read("status/gl"), map[string]any{"severity": "ok"})
+	})
+}
+
 // TestEveryEntryCanBeRepaired damages each stored entry in turn, and does what the status says.
 func TestEveryEntryCanBeRepaired(t *testing.T) {
 	t.Parallel()

@@ -43,6 +43,10 @@ func WithDamagedPolicy(s *account.Snapshot) {
 
 var verdicts = map[string]VerdictCase{
 	"logs in and every module has rows": {nil, account.Day, "ok", "ok", "logged_in", "confirmed"},
+	"undated, but the domain has a date": {
+		[]Change{Undated, WithView(With(agesIn(90*account.Day), func(v *oracle.UserStatus) { v.PasswordSetAt = Start }))},
+		account.Day, "ok", "ok", "logged_in", "confirmed",
+	},
 	"one module without a row is still ok": {
 		[]Change{WithModules(oracle.Accessible, oracle.Empty)}, account.Day, "ok", "ok", "logged_in", "confirmed",
 	},
