@@ -58,23 +58,17 @@ func statusSchema() map[string]*framework.FieldSchema {
 		"rules": mapField("Password rules in use: " +
 			"password_max_age and expiry_warning in seconds, lock_threshold, and the source of password_max_age (policy or directory). " +
 			"max_age_enforced is false if the identity domain sets no expiry, and otherwise absent."),
-		"rotation_phase":      textField("Phase of the rotation: idle, prepared, sent, unverified or unresolved."),
-		"last_rotation_error": textField("Why the last rotation failed: a code and an explanation. Absent if it succeeded."),
-		"last_rotation_time":  timeField("When a rotation last made a new password current."),
-		"next_rotation_time":  timeField("Time of the next automatic rotation. Absent if there is none."),
-		"standby":             mapField("For a pair, the other account: its username and the same fields."),
-		"warnings":            {Type: framework.TypeStringSlice, Description: "Warnings about the settings, and advice that is not in message."},
+		"standby":  mapField("For a pair, the other account: its username and the same fields."),
+		"warnings": {Type: framework.TypeStringSlice, Description: "Warnings about the settings, and advice that is not in message."},
 		"usage": mapField("Reads of the password or client secret in the last 24 hours, counted by this process, and the last readers of " +
 			"the password: password_reads_since, password_last_read_time, and password_readers with display_name, entity_id and time."),
-		"username":                   textField("Oracle user that applications get: for a pair, the current one."),
-		"server_url":                 textField("URL of the pod."),
-		"owner":                      textField("Person or team responsible for the integration."),
-		"description":                textField("Purpose of the integration."),
-		"directory":                  textField("Name of the integration's directory."),
-		"disabled":                   boolField("True while the integration is disabled, and otherwise absent."),
-		"paused_until":               timeField("End of the pause of checks and rotations, whatever the state. Absent if they are not paused."),
-		"auto_rotate":                boolField("False while the policy's schedule does not rotate the password, and otherwise absent."),
-		"disable_automated_rotation": boolField("True while the policy's field of this name holds a scheduled rotation back, and otherwise absent."),
+		"username":     textField("Oracle user that applications get: for a pair, the current one."),
+		"server_url":   textField("URL of the pod."),
+		"owner":        textField("Person or team responsible for the integration."),
+		"description":  textField("Purpose of the integration."),
+		"directory":    textField("Name of the integration's directory."),
+		"disabled":     boolField("True while the integration is disabled, and otherwise absent."),
+		"paused_until": timeField("End of the pause of checks and rotations, whatever the state. Absent if they are not paused."),
 		"roles_change": mapField("Last change of the user's roles in the past 35 days, as a fusion directory shows it: " +
 			"time, account, added and removed."),
 		"password_invalidated": boolField("True if a login has proved that the removed passwords were replaced in Oracle, and no later change is known."),
@@ -86,10 +80,24 @@ func statusSchema() map[string]*framework.FieldSchema {
 				"Where they apply: directory_limit, withdrawn_set_time, password_unverified, password_retired and is_client_secret.",
 		},
 		"no_result": boolField("Only in the response to a requested check: true if it left a password or the token unverified. A warning says why."),
-		"rotated":   boolField("Only in the response to a rotate or reconcile that has finished a rotation: true. A login has verified the new password."),
 	}
+	maps.Copy(content, rotationSchema())
 	maps.Copy(content, accessSchema())
 	return content
+}
+
+// rotationSchema returns the fields of a status that describe rotations.
+func rotationSchema() map[string]*framework.FieldSchema {
+	return map[string]*framework.FieldSchema{
+		"rotation_phase":             textField("Phase of the rotation: idle, prepared, sent, unverified or unresolved."),
+		"last_rotation_error":        textField("Why the last rotation failed: a code and an explanation. Absent if it succeeded."),
+		"last_rotation_time":         timeField("When a rotation last made a new password current."),
+		"next_rotation_time":         timeField("Time of the next automatic rotation. Absent if there is none."),
+		"auto_rotate":                boolField("False while the policy's schedule does not rotate the password, and otherwise absent."),
+		"disable_automated_rotation": boolField("True while the policy's field of this name holds a scheduled rotation back, and otherwise absent."),
+		"rotated": boolField("Only in the response to a rotate or reconcile that has finished a rotation: true. " +
+			"A login has verified the new password."),
+	}
 }
 
 // accessSchema returns the fields of a status that describe tokens and client secrets.
