@@ -213,6 +213,34 @@ func TestDamagedLedgerCountsAsFourUntilCountReset(t *testing.T) {
 	}
 }
 
+func TestDamagedLedgerOfStandbyIsRepairedForTheStandby(t *testing.T) {
+	t.Parallel()
+	withFaultyMount(t, func(m faultyMount) {
+		m.Delete("integrations/other")
+		m.Patch("integrations/gl", map[string]any{
+			"signer": nil, "standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword,
+		})
+		for key, value := range m.Stored() {
+			if strings.HasPrefix(key, "ledger/") && strings.Contains(strings.ToUpper(value), mounttest.StandbyUser) {
+				m.overwrite(key, "{cut")
+			}
+		}
+		m.Restart()
+
+		if _, standby := m.loginsDuring(time.Hour); standby != 0 {
+			t.Errorf("got %d logins of the standby, want none", standby)
+		}
+		m.Read("creds/gl")
+		m.Refused(500, logical.UpdateOperation, "rotate/gl", nil)
+		status := m.Read("status/gl")
+		mounttest.AssertFields(t, "status", status, unreadable)
+
+		repair, _ := mounttest.ParseCommand(mounttest.VaultAction(status))
+		m.Ok(repair.Operation, repair.Path, repair.Fields)
+		mounttest.AssertFields(t, "after the repair", m.Read("status/gl"), map[string]any{"severity": "ok"})
+	})
+}
+
 func TestDamagedLedgerOfDirectoryIsTold(t *testing.T) {
 	t.Parallel()
 	withFaultyMount(t, func(m faultyMount) {
@@ -280,7 +308,11 @@ func TestDamagedConfigSendsNothingAndPrunesNothing(t *testing.T) {
 		m.Restart()
 		m.Advance(30 * 24 * time.Hour)
 
-		mounttest.AssertFields(t, "status", m.Read("status/other"), unreadable)
+		status := m.Read("status/other")
+		mounttest.AssertFields(t, "status", status, unreadable)
+		if message := status["message"].(string); !strings.Contains(message, "audit_retention") {
+			t.Errorf("the message is %q, want it to name the setting whose default deletes data", message)
+		}
 		m.Refused(500, logical.ReadOperation, "token/gl", nil)
 		if n := len(m.Sim.Pod().Requests()); n != 0 {
 			t.Errorf("got %d requests to Oracle, want none", n)

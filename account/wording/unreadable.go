@@ -27,8 +27,11 @@ func (t messageInput) unreadable() diagnosis {
 	}
 
 	step := "Restore the entry from a backup, or delete it and write it again."
-	if own {
+	switch {
+	case own:
 		step += " If the engine had generated its password, set a new one in Fusion."
+	case e.Path == "config":
+		step += " Write it at once, because the default audit_retention may delete old audit events meanwhile."
 	}
 	return d.do(step, unclassifiedAction(t.Mount.Delete(e.Path))).withAdminRequiredNotice(t.Mount)
 }
