@@ -59,6 +59,8 @@ func TestBudgetsHoldAtDefaultPeriod(t *testing.T) {
 			t.Parallel()
 			if story.oneMore != "" {
 				story.mails++
+			}
+			if story.oneMoreCritical {
 				story.critical++
 			}
 			messages := withoutDeadline(t, playAtDefault(t, story.play))

@@ -22,9 +22,11 @@ type story struct {
 	split bool
 	// migrates is set if problems may end because a directory is deleted, or because a signer gives a rejection another reason.
 	migrates bool
-	// oneMore says what checks at the default period see and hourly ones miss. That costs one more mail, which may be critical.
-	oneMore string
-	play    func(*site)
+	// oneMore says what checks at the default period see and hourly ones miss. That costs one more mail, which oneMoreCritical may allow
+	// to be critical.
+	oneMore         string
+	oneMoreCritical bool
+	play            func(*site)
 }
 
 // promised names the stories whose budgets must hold at both periods in every run. make soak plays all stories at both.
@@ -50,7 +52,7 @@ var stories = []story{
 	{name: "directory-expires", mails: 6, critical: 2, play: directoryExpires},
 	{name: "foreign-failures", mails: 8, play: foreignFailures},
 
-	{name: "expiry-ignored", mails: 7, critical: 3, oneMore: "the refusal before the repair", play: expiryIgnored},
+	{name: "expiry-ignored", mails: 7, critical: 3, oneMore: "the refusal before the repair", oneMoreCritical: true, play: expiryIgnored},
 	{name: "undated-password", mails: 6, critical: 1, play: undatedPassword},
 	{name: "undated-pod", mails: 5, critical: 1, play: undatedPod},
 	{name: "undated-entry-damaged", mails: 4, critical: 1, play: undatedEntryDamaged},
@@ -78,7 +80,10 @@ var stories = []story{
 	{name: "window-missed-twice", mails: 3, play: windowMissedTwice},
 	{name: "window-missed-in-outage", mails: 4, critical: 1, play: windowMissedInOutage},
 	{name: "rotations-stop", mails: 8, play: rotationsStop},
-	{name: "locked-after-release", mails: 9, critical: 5, split: true, oneMore: "the group an hour later", play: lockedAfterRelease(0, 7)},
+	{
+		name: "locked-after-release", mails: 9, critical: 5, split: true, oneMore: "the group an hour later", oneMoreCritical: true,
+		play: lockedAfterRelease(0, 7),
+	},
 	{
 		name: "two-locked-after-late-release", mails: 11, critical: 7, split: true, oneMore: "other first members",
 		play: lockedAfterRelease(26*time.Hour, 1, 18),
