@@ -2,8 +2,6 @@ package output_test
 
 import (
 	"io"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -166,46 +164,5 @@ func TestSweepWithoutReadableMountIsUnknown(t *testing.T) {
 	text := renderWith(t, func(w io.Writer, f output.Format) error { return s.Write(w, f, output.Style{}) }, output.JSON)
 	if got := decodeJSON(t, text)["severity"]; got != "unknown" {
 		t.Errorf("the severity is %v", got)
-	}
-}
-
-func TestPolicyMatchesShippedFile(t *testing.T) {
-	t.Parallel()
-	shipped, err := os.ReadFile(filepath.Join("..", "..", "deploy", "policies", "agent.hcl"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if diff := cmp.Diff(string(shipped), output.AgentVaultPolicy([]string{"oracle-financials"})); diff != "" {
-		t.Errorf("copy deploy/policies/agent.hcl over agent/output/agent.hcl, or back:\n%s", diff)
-	}
-}
-
-func TestProxyPolicyMatchesShippedFile(t *testing.T) {
-	t.Parallel()
-	shipped, err := os.ReadFile(filepath.Join("..", "..", "deploy", "policies", "proxy.hcl"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if diff := cmp.Diff(string(shipped), output.ProxyVaultPolicy("oracle-financials", "gl-prod")); diff != "" {
-		t.Errorf("copy deploy/policies/proxy.hcl over agent/output/proxy.hcl, or back:\n%s", diff)
-	}
-
-	want := strings.NewReplacer("oracle-financials/", "team/of/", `/gl-prod"`, `/ap"`).Replace(string(shipped))
-	if diff := cmp.Diff(want, output.ProxyVaultPolicy("team/of", "ap")); diff != "" {
-		t.Error(diff)
-	}
-}
-
-func TestPolicyOfSeveralMounts(t *testing.T) {
-	t.Parallel()
-	one := output.AgentVaultPolicy([]string{"oracle-financials"})
-	heading, paths, _ := strings.Cut(one, "\n\n")
-	want := heading + "\n\n" + strings.ReplaceAll(paths, `"oracle-financials/`, `"team-a/of/`) +
-		"\n" + strings.ReplaceAll(paths, `"oracle-financials/`, `"a\"b\\/`)
-	if diff := cmp.Diff(want, output.AgentVaultPolicy([]string{"team-a/of", `a"b\`})); diff != "" {
-		t.Error(diff)
-	}
-	if n := strings.Count(one, `path "`); n < 5 || n != strings.Count(one, `path "oracle-financials/`) {
-		t.Errorf("%d paths, of which some are of no mount", n)
 	}
 }

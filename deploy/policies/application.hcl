@@ -1,5 +1,5 @@
 # Lets an application read the credential of one integration, and nothing else. That is its password or its client secret.
-# Replace gl-prod with the integration's name. To isolate applications, give each its own integration and policy.
+# "oracle-financials-agent policy application NAME" prints it. To isolate applications, give each its own integration and policy.
 
 path "oracle-financials/creds/gl-prod" {
   capabilities = ["read"]

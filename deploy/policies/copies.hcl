@@ -1,5 +1,5 @@
 # The job deploy/copies/rotate.sh rotates one pair of accounts, and reads its login for a service that keeps a copy.
-# Replace gl-prod with the integration's name.
+# "oracle-financials-agent policy copies NAME" prints it.
 
 path "oracle-financials/status/gl-prod" {
   capabilities = ["read"]

@@ -1,5 +1,5 @@
-# "oracle-financials-agent import --kv secret/oracle" lists and reads the secrets in that folder of a KV engine.
-# Replace secret with your mount and oracle with your folder.
+# Lets "oracle-financials-agent import --kv KV/FOLDER" list and read the secrets in one folder of a KV engine.
+# "oracle-financials-agent policy import KV/FOLDER" prints it.
 #
 # This policy reads passwords. Give it to an operator, together with operator.hcl, only for the import.
 

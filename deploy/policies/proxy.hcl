@@ -1,5 +1,5 @@
 # The proxy reads the credential of one integration, and the login that connector/ shows to programs.
-# Replace gl-prod by the integration's name.
+# "oracle-financials-agent policy proxy NAME" prints it.
 
 path "oracle-financials/token/gl-prod" {
   capabilities = ["read"]
