@@ -19,6 +19,9 @@ var (
 	ErrHostPattern     = errors.New("an allowed host is a host name in which * matches any characters, such as *.oraclecloud.com, without scheme or port")
 )
 
+// DefaultHostPattern is the default of allowed_hosts.
+const DefaultHostPattern = "*.oraclecloud.com"
+
 // maxHostLength is the longest host name that DNS can carry (RFC 1035, 2.3.4).
 const maxHostLength = 253
 

@@ -108,16 +108,16 @@ func (c *passwordChange) askPasswordSetDate(ctx context.Context) (time.Time, err
 		if err != nil {
 			return time.Time{}, err
 		}
-		if set, ok := parseDate(answer, c.now()); ok {
+		if set, ok := ParseDate(answer, c.now()); ok {
 			return set, nil
 		}
 		c.sayf("Enter today, or a past date in the form %s. If you are not sure, choose the earlier date.", c.now().Format(time.DateOnly))
 	}
 }
 
-// parseDate parses "today", "now", a date or an RFC 3339 time, and reports whether text is valid. A time that has come only east of UTC
+// ParseDate parses "today", "now", a date or an RFC 3339 time, and reports whether text is valid. A time that has come only east of UTC
 // is valid, but the result is never later than now.
-func parseDate(text string, now time.Time) (time.Time, bool) {
+func ParseDate(text string, now time.Time) (time.Time, bool) {
 	text = strings.TrimSpace(text)
 	if strings.EqualFold(text, "today") || strings.EqualFold(text, "now") {
 		return now, true

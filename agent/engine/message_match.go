@@ -18,6 +18,13 @@ func saysInvalidToken(message string) bool { return strings.Contains(message, "i
 // saysNoMount reports whether Vault's 404 is about the mount, not about an entry.
 func saysNoMount(message string) bool { return strings.Contains(message, "no handler for route") }
 
+// IsNoMount reports whether err says that nothing is mounted at the path. For a mount whose plugin has not started, Vault adds that it
+// found the route.
+func IsNoMount(err error) bool {
+	cause := FaultOf(err).cause
+	return IsKind(err, NotFound) && cause != nil && saysNoMount(cause.Error()) && !strings.Contains(cause.Error(), "route entry found")
+}
+
 var noResultWarning = regexp.MustCompile(`^(no login was sent|no check was made|the check had no result)`)
 
 // saysCheckHadNoResult reports whether one of the warnings says that a check verified nothing. It is needed for engines of earlier

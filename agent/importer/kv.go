@@ -190,7 +190,7 @@ func kvError(action string, err error) error {
 		return fmt.Errorf("%s: Vault returned 500: %s", action, vaultauth.AuditAdvice)
 	case response.StatusCode == http.StatusForbidden:
 		return fmt.Errorf("%s: Vault denied it: check the path, "+
-			"and give your login the policy deploy/policies/import.hcl with that path", action)
+			"and give your login the policy that `oracle-financials-agent policy import KV/FOLDER` prints", action)
 	}
 
 	return fmt.Errorf("%s: Vault returned %d: check Vault's log", action, response.StatusCode)

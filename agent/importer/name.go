@@ -40,6 +40,9 @@ func slug(text string) string {
 	return strings.Trim(notInName.ReplaceAllString(withoutAccents(text), "-"), "-.")
 }
 
+// Slug returns text as a name or a part of one, in lower case and in ASCII.
+func Slug(text string) string { return strings.ToLower(slug(transliterate(text))) }
+
 func withoutAccents(text string) string { return accents.ReplaceAllString(norm.NFD.String(text), "") }
 
 func isLetterOrDigit(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }

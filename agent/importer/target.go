@@ -40,7 +40,7 @@ func Import(
 		engine:        e,
 		mount:         mount.Path,
 		retryRefused:  retryRefused,
-		accounts:      byAccount(mount),
+		accounts:      ByAccount(mount.Statuses),
 		nameAllocator: newNameAllocator(mount, source.Users),
 	}
 
@@ -91,9 +91,10 @@ func (t *targetMount) getsDefaultModule(u User) bool {
 	return u.Err == nil && !stored && u.get("modules") == ""
 }
 
-func byAccount(mount estate.Mount) map[account.ID]estate.Status {
+// ByAccount returns the integration of each Oracle account, including the standbys.
+func ByAccount(statuses []estate.Status) map[account.ID]estate.Status {
 	accounts := map[account.ID]estate.Status{}
-	for _, status := range mount.Statuses {
+	for _, status := range statuses {
 		for _, a := range storedAccounts(status) {
 			accounts[a.id] = status
 		}

@@ -43,7 +43,8 @@ func parsePodURL(text string) (string, error) {
 
 func isInvisible(r rune) bool { return r == utf8.RuneError || !unicode.IsPrint(r) }
 
-func parseUsername(text string) (string, error) {
+// ParseUsername returns the name of an Oracle user in the form in which it is stored.
+func ParseUsername(text string) (string, error) {
 	if strings.Contains(text, ":") || strings.ContainsFunc(text, isInvisible) {
 		return "", errors.New("must not contain a colon or an invisible character")
 	}
@@ -61,8 +62,8 @@ var (
 	spreadsheetError = regexp.MustCompile(`^(#[\p{Lu}¿¡/._ ]+(/0)?[!?]?|N/A|(Err|Fehler): ?\d{3})$`)
 )
 
-// checkPassword returns text unchanged, or an error if it is probably not the password, so that a login with it would fail.
-func checkPassword(text string) (string, error) {
+// CheckPassword returns text unchanged, or an error if it is probably not the password, so that a login with it would fail.
+func CheckPassword(text string) (string, error) {
 	switch {
 	case strings.ContainsFunc(text, isInvisible):
 		return "", errors.New("contains a line break or another invisible character: remove it")

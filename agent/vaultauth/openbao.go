@@ -53,6 +53,14 @@ func useOpenBao(address string) (use bool, note string) {
 	return true, "the agent reads BAO_ variables in place of VAULT_ variables"
 }
 
+// CAFile returns the file of Vault's CA that the environment names, or "".
+func (s *Session) CAFile() string {
+	if s.openBao {
+		return os.Getenv("BAO_CACERT")
+	}
+	return os.Getenv(api.EnvVaultCACert)
+}
+
 // readOpenBaoEnvironment applies the BAO_ connection variables, which Vault's client library does not read.
 func readOpenBaoEnvironment(settings *api.Config, transport *http.Transport) (err error) {
 	settings.Address = cmp.Or(os.Getenv("BAO_ADDR"), settings.Address)

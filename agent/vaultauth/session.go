@@ -32,6 +32,7 @@ type Session struct {
 	lastRelogin     time.Time     // when the agent last logged in again because Vault denied a token lookup
 	refusedLogins   refusalStore  // refused logins that count towards locking the AppRole role
 	pacer           *Pacer
+	openBao         bool   // the BAO_ environment variables apply
 	envNote         string // tells the user in login errors whether VAULT_ or BAO_ environment variables were used
 
 	mu         sync.Mutex
@@ -86,6 +87,7 @@ func NewWithTransport(cfg config.Vault, logger hclog.Logger, wrap func(http.Roun
 		closeIdle:       closeIdle,
 		forbiddenSignal: make(chan struct{}, 1),
 		noTokenErr:      errNoLogin,
+		openBao:         openBao,
 		envNote:         envNote,
 		pacer:           NewPacer(0, nil),
 	}

@@ -30,7 +30,7 @@ func TestDocumentedCommandsParse(t *testing.T) {
 				t.Fatal(err)
 			}
 
-			for _, match := range documentedCommand.FindAllStringSubmatch(string(text), -1) {
+			for _, match := range documentedCommand.FindAllStringSubmatch(strings.ReplaceAll(string(text), "\\\n", ""), -1) {
 				found++
 				if err := parseCommandLine(strings.Fields(shellSyntax.ReplaceAllString(match[1], ""))); err != nil {
 					t.Errorf("%s: oracle-financials-agent %s: %v", page, match[1], err)

@@ -26,6 +26,9 @@ func everyCommand(do func(*cobra.Command)) {
 
 var secretName = regexp.MustCompile(`token|secret|password|passwd|credential|jwt|role-id|api-key`)
 
+// aboutSecret matches the flags that take a secret's file or date.
+var aboutSecret = regexp.MustCompile(`-(file|set-time)$`)
+
 // A command line is visible in the shell's history and in the process list.
 func TestNoFlagTakesSecret(t *testing.T) {
 	t.Parallel()
@@ -34,7 +37,7 @@ func TestNoFlagTakesSecret(t *testing.T) {
 		for _, set := range []*pflag.FlagSet{cmd.Flags(), cmd.PersistentFlags(), cmd.InheritedFlags()} {
 			set.VisitAll(func(flag *pflag.Flag) {
 				flags++
-				if secretName.MatchString(flag.Name) {
+				if secretName.MatchString(flag.Name) && !aboutSecret.MatchString(flag.Name) {
 					t.Errorf("%s has the flag --%s: name a file, or let the environment say it", cmd.CommandPath(), flag.Name)
 				}
 			})
@@ -49,7 +52,7 @@ func TestNoFlagTakesSecret(t *testing.T) {
 func TestHelpExamplesParse(t *testing.T) {
 	t.Parallel()
 	everyCommand(func(cmd *cobra.Command) {
-		for example := range strings.Lines(cmd.Example) {
+		for example := range strings.Lines(strings.ReplaceAll(cmd.Example, "\\\n", "")) {
 			_, line, found := strings.Cut(example, program+" ")
 			if !found {
 				continue

@@ -27,7 +27,7 @@ const policyHelp = `Prints a shipped Vault policy for the configured mounts. The
   import KV/FOLDER        reads a folder of a KV engine, for import --kv. If the engine's own path
                           has a slash, put two slashes before the folder, as in team/kv//oracle.
 
-vault policy write replaces a policy of the same name, so give each mount's policies their own names.`
+vault policy write replaces a policy of the same name, so name each policy after its mount.`
 
 func policyCommand(s *settings) *cobra.Command {
 	return &cobra.Command{

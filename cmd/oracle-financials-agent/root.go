@@ -83,6 +83,7 @@ func rootCommand(s *settings) *cobra.Command {
 		Short: "Monitor and rotate the Oracle integration users in Vault",
 		Long:  rootHelp,
 		Example: `  export VAULT_ADDR=https://vault.example.com:8200
+  oracle-financials-agent setup
   oracle-financials-agent status
   oracle-financials-agent check gl-prod
   oracle-financials-agent run --config /etc/oracle-financials-agent/agent.yaml`,
@@ -105,12 +106,13 @@ func rootCommand(s *settings) *cobra.Command {
 	s.define(root)
 	root.Flags().BoolVar(&showVersion, "version", false, "print the version")
 	root.SetUsageFunc(writeUsage)
+	addGroup(root, "Begin", setupCommand(s))
 	addGroup(root, "See the state", statusCommand(s), historyCommand(s), checkCommand(s), planCommand(s), exportCommand(s))
 	addGroup(root, "Add and change integrations",
 		importCommand(s), setCommand(s), changePasswordCommand(s), rotateCommand(s), moveCommand(s), retireCommand(s))
 	addGroup(root, "Repair after an incident", releaseCommand(s), replaceCommand(s), recoverCommand(s))
 	addGroup(root, "Run as a service or on a schedule", runCommand(s), sweepCommand(s), proxyCommand(s))
-	const setUp = "Set up the agent"
+	const setUp = "Configure the agent"
 	addGroup(root, setUp, validateCommand(s), notifyCommand(s), policyCommand(s), versionCommand(s), docsCommand())
 	root.SetCompletionCommandGroupID(setUp)
 	return root

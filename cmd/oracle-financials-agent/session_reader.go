@@ -85,7 +85,7 @@ func describeVaultError(err error) string {
 	case vaultauth.MayBeAuditFailure(err):
 		return "Vault returned 500: " + vaultauth.AuditAdvice
 	case isDenial(answer):
-		return "Vault denied the request: give the token the policy deploy/policies/proxy.hcl with the path of this integration"
+		return "Vault denied the request: give the token the policy that `oracle-financials-agent policy proxy NAME` prints"
 	}
 
 	return "Vault returned " + strings.TrimSpace(strconv.Itoa(answer.StatusCode)+" "+vaultauth.ErrorResponseText(answer))

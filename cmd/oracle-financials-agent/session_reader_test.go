@@ -11,7 +11,7 @@ import (
 func TestProxyBlamesPolicyOnlyForVaultDenial(t *testing.T) {
 	t.Parallel()
 	for answer, want := range map[string]string{
-		"1 error occurred:\n\t* permission denied\n\n":                        "proxy.hcl",
+		"1 error occurred:\n\t* permission denied\n\n":                        "policy proxy NAME",
 		`integration "gl" is disabled: ask its owner to patch disabled=false`: "disabled=false",
 		`integration "gl" is disabled: do not set disabled=false yourself`:    "is disabled",
 	} {

@@ -9,6 +9,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 const (
@@ -19,7 +20,7 @@ const (
 // DefaultConfig returns the settings of a new mount.
 func DefaultConfig() Config {
 	return Config{
-		AllowedHosts:               []string{"*.oraclecloud.com"},
+		AllowedHosts:               []string{oracle.DefaultHostPattern},
 		MaxConcurrentChecks:        defaultMaxChecks,
 		MaxConcurrentChecksPerHost: defaultMaxChecksPerHost,
 	}

@@ -148,7 +148,7 @@ func TestKVNeedsOnlyShippedPolicies(t *testing.T) {
 			denied := s.run("operator", "oracle-financials-agent import --kv "+s.kv+"/other", 2)
 			s.tokens["operator"] = s.Token("operator", false) // resets the policy to operator.hcl alone
 			for _, out := range []string{denied, s.run("operator", "oracle-financials-agent import --kv "+s.kv+"/oracle", 3)} {
-				if !strings.Contains(out, "deploy/policies/import.hcl") {
+				if !strings.Contains(out, "policy import KV/FOLDER") {
 					t.Errorf("the denial does not name the policy:\n%s", out)
 				}
 			}

@@ -1,0 +1,115 @@
+package setup
+
+import (
+	"cmp"
+	"context"
+	"net/url"
+	"slices"
+	"strings"
+
+	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// withPod returns allowed_hosts with the pod. The default allows every company's pod, so it is replaced by the hosts of the addresses in
+// use. An empty address stands for an entry that cannot be read, which may need the default. Any other list is only extended.
+func withPod(allowed, inUse []string, pod string) []string {
+	if isDefault(allowed) && !slices.Contains(inUse, "") {
+		var hosts []string
+		for _, address := range inUse {
+			if oracle.HostAllowed(allowed, address) { // do not allow again what an administrator has cut off
+				hosts = append(hosts, hostOf(address))
+			}
+		}
+		allowed = slices.Compact(slices.Sorted(slices.Values(hosts)))
+	}
+
+	if oracle.HostAllowed(allowed, pod) {
+		return allowed
+	}
+	return append(slices.Clone(allowed), hostOf(pod))
+}
+
+func isDefault(allowed []string) bool {
+	return slices.Equal(allowed, []string{oracle.DefaultHostPattern})
+}
+
+// hostOf returns the host of an address that the engine or ParseServerURL has validated, without the port.
+func hostOf(address string) string {
+	parsed, _ := url.Parse(address)
+	return parsed.Hostname()
+}
+
+// allowPod adds the pod to allowed_hosts.
+func (r *run) allowPod(ctx context.Context) (err error) {
+	settings := struct {
+		AllowedHosts []string `json:"allowed_hosts"`
+	}{[]string{oracle.DefaultHostPattern}}
+	var inUse []string
+	if r.may(ctx, r.Vault, r.Mount+"/config", "read") && r.mounted != nil {
+		if err := r.Engine.Read(ctx, r.Mount, "config", nil, &settings); err != nil {
+			return err
+		}
+		if isDefault(settings.AllowedHosts) {
+			if inUse, err = r.addressesInUse(ctx); err != nil {
+				return err
+			}
+		}
+	}
+
+	wanted := withPod(settings.AllowedHosts, inUse, r.Pod)
+	list := strings.Join(wanted, ", ")
+	if slices.Equal(settings.AllowedHosts, wanted) {
+		r.sayf("%s", list)
+		return nil
+	}
+
+	r.may(ctx, r.Vault, r.Mount+"/config", "update")
+	return r.change("allow "+list, list, func() error {
+		r.notes, err = r.Engine.Write(ctx, r.Mount, "config", engine.Fields{"allowed_hosts": wanted}, nil)
+		return err
+	})
+}
+
+// addressesInUse returns the addresses to which the engine sends requests, or will after a permitted move.
+func (r *run) addressesInUse(ctx context.Context) (addresses []string, err error) {
+	// The report lacks the identity domain of a client secret, and the target of a move, so those entries are read.
+	var paths []string
+	for _, s := range r.mounted.Statuses {
+		addresses = append(addresses, s.ServerURL)
+		if s.ClientID != "" {
+			paths = append(paths, "integrations/"+s.Name)
+		}
+	}
+	for _, d := range r.mounted.Directories {
+		addresses = append(addresses, d.URL)
+	}
+	for _, s := range r.mounted.Signers {
+		addresses = append(addresses, s.URL)
+	}
+	if len(addresses) == 0 {
+		return nil, nil
+	}
+
+	r.may(ctx, r.Vault, r.Mount+"/moves/", "list")
+	moves, err := r.Engine.List(ctx, r.Mount, "moves")
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range moves {
+		paths = append(paths, "moves/"+name)
+	}
+
+	for _, path := range paths {
+		var entry struct {
+			TokenURL     string `json:"token_url"`
+			NewServerURL string `json:"new_server_url"`
+		}
+		r.may(ctx, r.Vault, r.Mount+"/"+path, "read")
+		if err := r.Engine.Read(ctx, r.Mount, path, nil, &entry); err != nil {
+			return nil, err
+		}
+		addresses = append(addresses, cmp.Or(entry.TokenURL, entry.NewServerURL))
+	}
+	return addresses, nil
+}

@@ -1,0 +1,186 @@
+// Package setup leads from a Vault login to a watched password: it mounts the engine, stores one user, and prepares the agent.
+//
+// It keeps no record of its own. Each step looks at what exists, and adds only what is missing, so a run that was interrupted anywhere
+// can be repeated. The steps run twice: first as a rehearsal, which finds obstacles before anything has changed, and then for real. The
+// configuration file comes last, because it is never overwritten, and so must not hold an answer that does not work.
+package setup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/hashicorp/vault/api"
+
+	"vault-plugin-secrets-oracle-financials/agent/byhand"
+	"vault-plugin-secrets-oracle-financials/agent/config"
+	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/output"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
+)
+
+// Options holds what a run needs besides the answers.
+type Options struct {
+	Mount      string
+	ConfigFile string // the agent's configuration; empty for a name after the mount
+	PluginFile string
+	DryRun     bool
+
+	// Vault and Engine have the login of the person who runs the command.
+	Vault       *api.Client
+	Engine      *engine.Client
+	VaultCAFile string // the CA by which Vault is trusted, or empty
+
+	// TryAgent logs in to Vault as the agent, and asks each of the mounts what the daemon asks.
+	TryAgent func(ctx context.Context, login config.Vault, mounts ...string) error
+	// SendTestMail sends the test message.
+	SendTestMail func(context.Context, config.Receiver) error
+
+	Person  byhand.Person // nil if nobody can be asked
+	Out     io.Writer
+	Width   int    // of Out, or 0 if lines are not wrapped
+	Program string // how the person starts the agent
+	Version string // the agent's
+}
+
+// A run holds what one run has been told and has found.
+type run struct {
+	Options
+	Answers
+
+	password     secret.Value
+	caCert       string
+	smtpPassword secret.Value
+
+	kept    *config.Config // the configuration that exists, or nil
+	mounted *estate.Mount  // nil while the engine is not mounted
+	stored  bool           // an integration already has the user
+
+	rehearsal      bool
+	denied         []string // the capabilities that the person's token lacks
+	clauses, notes []string // of the running step
+}
+
+// Run checks what it can, asks for the missing answers, and then carries out the steps.
+func Run(ctx context.Context, options Options, answers Answers) error {
+	r := &run{Options: options, Answers: answers, rehearsal: true}
+	if r.ConfigFile == "" {
+		r.ConfigFile = "agent" + mountSuffix(r.Mount) + ".yaml"
+	}
+
+	var plan strings.Builder
+	if err := r.prepare(ctx, &plan); err != nil {
+		return fmt.Errorf("nothing was changed: %w", explain(ctx, err))
+	}
+	if r.DryRun {
+		fmt.Fprintln(r.Out, plan.String()+"Nothing was changed, and neither Oracle nor the mail server was asked.")
+		return nil
+	}
+
+	r.rehearsal = false
+	if err := r.takeSteps(ctx, r.Out); err != nil {
+		return errors.Join(explain(ctx, err), errContinue)
+	}
+
+	if r.kept != nil {
+		fmt.Fprintln(r.Out, "An agent that already runs with this configuration needs no restart.")
+	}
+	fmt.Fprintf(r.Out, "Start watching: %s run --config %s\n", shell.Quote(r.Program), shell.Quote(r.ConfigFile))
+	return nil
+}
+
+var errContinue = errors.New("what the lines above show is kept: run setup again to continue")
+
+// prepare does everything that changes nothing. The secrets are asked for last, when no other obstacle is known.
+func (r *run) prepare(ctx context.Context, plan io.Writer) error {
+	if err := r.readConfig(); err != nil {
+		return err
+	}
+	if err := r.askUser(ctx); err != nil {
+		return err
+	}
+
+	// A missing capability comes first, because it may be the cause of the error.
+	err := r.takeSteps(ctx, plan)
+	if len(r.denied) > 0 {
+		return fmt.Errorf("your Vault token lacks %s: use a token with the capabilities that docs/setup.md lists", strings.Join(r.denied, "; "))
+	}
+	if err != nil {
+		return err
+	}
+
+	if err := r.askPassword(ctx); err != nil {
+		return err
+	}
+	return r.askMail(ctx)
+}
+
+// takeSteps takes the steps until one fails, and writes a line for each.
+func (r *run) takeSteps(ctx context.Context, out io.Writer) error {
+	const indent = "          "
+	for _, step := range []struct {
+		label string
+		take  func(context.Context) error
+	}{
+		{"plugin", r.mountEngine},
+		{"hosts", r.allowPod},
+		{"login", r.storeUser},
+		{"agent", r.createLogin},
+		{"mail", r.testMail},
+		{"config", r.writeConfig},
+	} {
+		r.clauses, r.notes = nil, nil
+		err := step.take(ctx)
+		if err != nil {
+			r.sayf("stopped")
+		}
+
+		fmt.Fprintf(out, "%-*s%s\n", len(indent), step.label, output.PrintableLine(strings.Join(r.clauses, ", ")))
+		for _, note := range r.notes {
+			fmt.Fprintln(out, output.Paragraph(note, indent, r.Width))
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// explain returns the end of the context in place of err, which would blame the server that was being asked.
+func explain(ctx context.Context, err error) error {
+	switch {
+	case errors.Is(ctx.Err(), context.DeadlineExceeded):
+		return errors.New("the time limit has passed: use a longer --timeout")
+	case ctx.Err() != nil, errors.Is(err, io.EOF):
+		return errors.New("setup was interrupted")
+	}
+	return err
+}
+
+// change calls do, and adds done to the step's line. The rehearsal only adds planned.
+func (r *run) change(planned, done string, do func() error) error {
+	if r.rehearsal {
+		r.sayf("would %s", planned)
+		return nil
+	}
+
+	if err := do(); err != nil {
+		return err
+	}
+	r.sayf("%s", done)
+	return nil
+}
+
+// sayf adds a clause to the line of the running step.
+func (r *run) sayf(format string, values ...any) {
+	r.clauses = append(r.clauses, fmt.Sprintf(format, values...))
+}
+
+// notef adds a paragraph below that line.
+func (r *run) notef(format string, values ...any) {
+	r.notes = append(r.notes, fmt.Sprintf(format, values...))
+}

@@ -1,0 +1,114 @@
+package setup
+
+import (
+	"net"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"vault-plugin-secrets-oracle-financials/agent/config"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+)
+
+// The tests with a real Vault are in test/e2e/guides.
+
+func TestAllowedHosts(t *testing.T) {
+	t.Parallel()
+	const all, pod = "*.oraclecloud.com", "https://new.oraclecloud.com:8443"
+	for name, c := range map[string]struct{ allowed, inUse, want string }{
+		"the default is replaced":   {all, "", "new.oraclecloud.com"},
+		"hosts in use stay":         {all, "https://b.oraclecloud.com https://a.oraclecloud.com https://b.oraclecloud.com:1", "a.oraclecloud.com b.oraclecloud.com new.oraclecloud.com"},
+		"the pod is in use":         {all, "https://new.oraclecloud.com", "new.oraclecloud.com"},
+		"a host that was cut off":   {all, "https://old.example.com", "new.oraclecloud.com"},
+		"another list is extended":  {"z.example.com a.example.com", "", "z.example.com a.example.com new.oraclecloud.com"},
+		"a pattern in another list": {all + " a.example.com", "", all + " a.example.com"},
+	} {
+		if got := withPod(strings.Fields(c.allowed), strings.Fields(c.inUse), pod); !slices.Equal(got, strings.Fields(c.want)) {
+			t.Errorf("%s: got %q, want %s", name, got, c.want)
+		}
+	}
+
+	if got := withPod([]string{all}, []string{""}, "https://localhost"); !slices.Equal(got, []string{all, "localhost"}) {
+		t.Errorf("with an unreadable entry, got %q, want the default and the pod", got)
+	}
+}
+
+func TestNameOfIntegration(t *testing.T) {
+	t.Parallel()
+	stored := []estate.Status{{Name: "ABCD-int_gl"}}
+	for _, c := range []struct{ given, user, want string }{
+		{"", "API_USER", "abcd-api_user"},
+		{"", "Jörg.M@example.com", "abcd-jorg.m-example.com"},
+		{"", "INT_GL", "abcd.fa.em2.oraclecloud.com-int_gl"},
+		{"gl-prod", "INT_GL", "gl-prod"},
+		{"abcd-int_gl", "API_USER", ""},
+	} {
+		got, err := chooseName(c.given, c.user, "https://abcd.fa.em2.oraclecloud.com", stored)
+		if got != c.want || (err != nil) != (c.want == "") {
+			t.Errorf("for %q and %s, got %q and %v, want %q", c.given, c.user, got, err, c.want)
+		}
+	}
+}
+
+func TestPortDiffersFromOtherAgents(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	r := &run{Options: Options{Mount: "erp-test", ConfigFile: filepath.Join(dir, "agent-erp-test.yaml")}}
+	taken := []string{config.Defaults().Listen}
+	choose := func() string {
+		listen, err := r.chooseListen(t.Context())
+		if err != nil || slices.Contains(taken, listen) {
+			t.Fatalf("got %s and %v, want none of %q", listen, err, taken)
+		}
+		taken = append(taken, listen)
+		return listen
+	}
+
+	// A stopped agent has the first choice on all addresses, and a running program has the second.
+	_, port, _ := net.SplitHostPort(choose())
+	if err := os.WriteFile(filepath.Join(dir, "stopped.yaml"), []byte("listen: ':"+port+"'\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	listener, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", choose())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer listener.Close()
+	choose()
+}
+
+func TestPluginIsCopiedOnlyWhereItCanBe(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	file := filepath.Join(dir, "plugin")
+	if err := os.WriteFile(file, []byte("program"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	checksum, _ := checksumOf(file)
+
+	type result struct{ copies, stops, showsCommand bool }
+	cases := map[string]result{
+		filepath.Join(dir, "new"):              {copies: true},
+		file:                                   {},
+		"setup.go":                             {stops: true}, // another file has the name
+		filepath.Join(dir, "elsewhere", "new"): {showsCommand: true},
+	}
+	if exists("/proc/self") { // not even root can write there
+		cases["/proc/new"] = result{stops: true, showsCommand: true}
+	}
+
+	for target, want := range cases {
+		var out strings.Builder
+		r := &run{Options: Options{Out: &out}, rehearsal: true}
+		err := r.copyPlugin(t.Context(), &plugin{file: file, checksum: checksum, target: target})
+		if err != nil {
+			out.WriteString(err.Error())
+		}
+
+		if got := (result{len(r.clauses) > 0, err != nil, strings.Contains(out.String(), "install -m 0755 ")}); got != want {
+			t.Errorf("for %s, got %+v, want %+v: %s", target, got, want, &out)
+		}
+	}
+}

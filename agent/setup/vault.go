@@ -1,0 +1,76 @@
+package setup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hashicorp/vault/api"
+
+	"vault-plugin-secrets-oracle-financials/agent/vaultauth"
+)
+
+// may reports whether the person's token has the capabilities on a path, and records those that it lacks. Only the rehearsal asks. If Vault
+// does not tell, as for a token without the policy default, the request itself will show it.
+func (r *run) may(ctx context.Context, vault *api.Client, path string, needed ...string) bool {
+	if !r.rehearsal {
+		return true
+	}
+
+	granted, err := vault.Sys().CapabilitiesSelfWithContext(ctx, path)
+	if err != nil || slices.Contains(granted, "root") {
+		return true
+	}
+
+	lacking := slices.DeleteFunc(slices.Clone(needed), func(capability string) bool { return slices.Contains(granted, capability) })
+	if len(lacking) > 0 {
+		r.denied = append(r.denied, strings.Join(lacking, " and ")+" on "+path)
+	}
+	return len(lacking) == 0
+}
+
+// read returns the data at a path of Vault's own API, or nil if there is none. If the token may not read it, read records that, and
+// returns nil too, so that one error can list everything that the token lacks.
+func (r *run) read(ctx context.Context, vault *api.Client, path string) (map[string]any, error) {
+	if !r.may(ctx, vault, path, "read") {
+		return nil, nil
+	}
+
+	found, err := vault.Logical().ReadWithContext(ctx, path)
+	if err != nil || found == nil {
+		return nil, vaultError("read "+path, err)
+	}
+	return found.Data, nil
+}
+
+// A creation is a write to Vault's own API, with the clauses for the rehearsal and for the real step.
+type creation struct {
+	planned, done string
+	path          string
+	capabilities  []string
+	fields        map[string]any
+}
+
+func (r *run) create(ctx context.Context, vault *api.Client, c creation) error {
+	r.may(ctx, vault, c.path, c.capabilities...)
+	return r.change(c.planned, c.done, func() error {
+		_, err := vault.Logical().WriteWithContext(ctx, c.path, c.fields)
+		return vaultError("write "+c.path, err)
+	})
+}
+
+// vaultError returns the error of a request as one sentence, or nil if err is nil.
+func vaultError(action string, err error) error {
+	if err == nil {
+		return nil
+	}
+	if outage := vaultauth.AsOutage(err); outage != nil {
+		return outage
+	}
+	if response, ok := errors.AsType[*api.ResponseError](err); ok {
+		return fmt.Errorf("the request to %s failed with Vault's answer %d (%s)", action, response.StatusCode, vaultauth.LongErrorResponseText(response))
+	}
+	return fmt.Errorf("%s: %w", action, err)
+}
