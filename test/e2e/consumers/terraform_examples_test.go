@@ -13,6 +13,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"vault-plugin-secrets-oracle-financials/oraclesim"
@@ -63,7 +64,7 @@ func newTofu(m e2etest.Mount, server *vaultdev.Server, binary, token string, exa
 // run runs a command and returns its exit code and output. The output must contain no password.
 func (r tofu) run(args ...string) (code int, output string) {
 	r.T.Helper()
-	cmd := exec.CommandContext(r.T.Context(), r.binary, append(args, "-no-color")...)
+	cmd := exec.CommandContext(r.T.Context(), r.binary, slices.Insert(args, 1, "-no-color")...)
 	cmd.Dir, cmd.Env = r.dir, r.env
 	out, err := cmd.CombinedOutput()
 	if failed := (*exec.ExitError)(nil); err != nil && !errors.As(err, &failed) {

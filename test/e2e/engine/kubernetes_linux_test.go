@@ -39,8 +39,8 @@ func TestUpgradeByImages(t *testing.T) {
 	clone.run("git clone -q https://git.example.com/team/oracle-financials.git .")
 	older, newer := buildImage(t, clone, "v1.0.0"), buildImage(t, clone, "v1.1.0")
 	e2etest.MustDo(t, os.RemoveAll(clone.dir))
-	upgrade := shellBlocks(t, platformsPage, "Upgrade in Kubernetes")
-	tune, deregister, pin := upgrade[0], upgrade[1], shellBlocks(t, upgradePage, "A pinned version")[0]
+	tune, pin := shellBlocks(t, platformsPage, "Upgrade in Kubernetes")[0], shellBlocks(t, upgradePage, "A pinned version")[0]
+	deregister := shellBlocks(t, upgradePage, "Deregister a version")[0]
 
 	for name, switchVersion := range map[string]string{"tuned": tune, "pinned": pin} {
 		t.Run(name, func(t *testing.T) {
@@ -68,7 +68,7 @@ func TestUpgradeByImages(t *testing.T) {
 			set.wantServing(newer, reads)
 
 			for _, old := range []image{newer, older} { // the first is a mistake, which must change nothing
-				set.run(newer, "OLD="+old.version+"\n"+deregister)
+				set.run(newer, "UNUSED="+old.version+"\n"+deregister)
 			}
 			catalog := strings.Fields(set.run(newer, "vault plugin list secret"))
 			if slices.Contains(catalog, older.version) || !slices.Contains(catalog, newer.version) {
