@@ -1380,7 +1380,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "No oracle-financials-agent is running"
-              description: "The engine in Vault keeps working, but no other alert about Oracle credentials can fire, because Prometheus reaches no agent. Alerts that have just ended are not resolved: they only lost their metrics. Start with: systemctl status oracle-financials-agent"
+              description: "The engine in Vault keeps working, but no other alert about its Oracle credentials can fire, because Prometheus does not reach the agent. Alerts that have just ended are not resolved: they only lost their metrics. Start with: systemctl status oracle-financials-agent"
               runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#no-agent-sends-metrics
     promql_expr_test:
       - expr: 'count by (alertname, name) (ALERTS{alertstate="firing",alertname!="OracleFinancialsWatchdog"})'

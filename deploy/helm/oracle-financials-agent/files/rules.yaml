@@ -11,7 +11,8 @@
 # - An expiry that a rotation will prevent has no alert until its last day. That holds while the rotation is due over a minute before
 #   the expiry, is at most 15 minutes late, and the last one did not fail. The agent's notifications follow the same rule.
 # - While a mount cannot be read, the agent exports its last known states, and the alerts for overdue work do not fire.
-# - The labels instance and pod are removed, so that a second agent or a rescheduled pod causes no duplicate alert.
+# - The labels instance and pod are removed, so that a second agent or a rescheduled pod causes no duplicate alert. Only
+#   OracleFinancialsAgentDown keeps them, for a stopped agent whose job has another that runs.
 # - severity is critical (act now), warning (act today) or none (the watchdog).
 #
 # Three settings to adapt:
@@ -1000,17 +1001,43 @@ groups:
             Start with: vault read {{ $labels.mount }}/report
           runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#a-mount-has-lost-all-its-integrations
 
-      # Fires only if Prometheus scrapes no agent at all. If you run agents for several Vaults, copy the rule for each job label.
+      # The branches, in their order:
+      # 1. Prometheus reaches no agent at all.
+      # 2. Of several jobs that had an agent in the last day, one has none. Other labels do not count, because many change when a pod is
+      #    replaced. A job whose target is gone alerts for that day, even if you removed it on purpose.
+      # 3. One target of a job is down, while another runs. A replaced pod is no target any more, so it causes no alert.
+      # 4. and 5. An open alert of 2 or 3 outlasts the day for as long as its target is down.
       - alert: OracleFinancialsAgentDown
-        expr: absent(oracle_financials_build_info)
+        expr: |-
+          absent(oracle_financials_build_info)
+          or
+          (
+            max by (cluster, job, namespace) (max_over_time(oracle_financials_build_info[1d]))
+            unless on (cluster, job, namespace) oracle_financials_build_info
+            and on () count(max by (cluster, job, namespace) (max_over_time(oracle_financials_build_info[1d]))) > 1
+          )
+          or
+          (
+            up == 0
+            and ignoring (version, commit, goversion) max_over_time(oracle_financials_build_info[1d])
+            and on (cluster, job, namespace) oracle_financials_build_info
+          )
+          or
+          max by (cluster, job, namespace) (up) == 0
+          and ignoring (alertname, alertstate, severity) ALERTS{alertname="OracleFinancialsAgentDown"}
+          or
+          up == 0
+          and ignoring (alertname, alertstate, severity) ALERTS{alertname="OracleFinancialsAgentDown"}
         for: 5m
         labels:
           severity: critical
         annotations:
-          summary: "No oracle-financials-agent is running"
+          summary: >-
+            {{ if $labels.job }}The agent {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }}
+            {{ with $labels.instance }}at {{ . }} {{ end }}sends no metrics{{ else }}No oracle-financials-agent is running{{ end }}
           description: >-
-            The engine in Vault keeps working, but no other alert about Oracle credentials can fire, because Prometheus reaches no
-            agent. Alerts that have just ended are not resolved: they only lost their metrics.
+            The engine in Vault keeps working, but no other alert about its Oracle credentials can fire, because Prometheus does not
+            reach the agent. Alerts that have just ended are not resolved: they only lost their metrics.
             Start with: systemctl status oracle-financials-agent
           runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#no-agent-sends-metrics
 
