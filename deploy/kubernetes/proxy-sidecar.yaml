@@ -9,11 +9,17 @@
 # With a password, run one replica, or two with --max-in-flight=1: more can lock the account if somebody changes the
 # password outside Vault. Tokens have no such limit. See docs/proxy.md.
 #
-# Create the proxy's policy and role in Vault:
+# Create the proxy's policy and role in Vault. Each application needs its own in each environment, so they are named after the
+# namespace and the application. If another cluster has the same names and the same Vault, add the cluster's name, also in agent.yaml.
 #
-#   vault policy write gl-prod-proxy deploy/policies/proxy.hcl
-#   vault write auth/kubernetes/role/gl-prod-proxy audience=vault bound_service_account_names=journal-import \
-#       bound_service_account_namespaces=finance token_policies=gl-prod-proxy token_period=1h
+#   NAME=finance-journal-import-proxy
+#   if vault policy read $NAME > /dev/null 2>&1 || vault read auth/kubernetes/role/$NAME > /dev/null 2>&1; then
+#       echo "Vault already has a policy or role $NAME, so choose another name." >&2; false
+#   else
+#       vault policy write $NAME deploy/policies/proxy.hcl &&
+#           vault write auth/kubernetes/role/$NAME audience=vault bound_service_account_names=journal-import \
+#               bound_service_account_namespaces=finance token_policies=$NAME token_period=1h
+#   fi
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -32,7 +38,7 @@ data:
       address: https://vault.example.com:8200
       auth:
         method: kubernetes
-        role: gl-prod-proxy
+        role: finance-journal-import-proxy
         jwt_file: /var/run/secrets/vault/token
 ---
 apiVersion: apps/v1

@@ -26,7 +26,8 @@ config:
       # token_file, put the files into the Secret named in credentialsSecret, and refer to them here as
       # /var/run/secrets/oracle-financials-agent/<key>.
       method: kubernetes
-      # The Vault role, for kubernetes and jwt. For kubernetes, it defaults to oracle-financials-agent.
+      # The Vault role, for kubernetes and jwt. For kubernetes, it defaults to the release's full name, and the notes name the policy
+      # after it. Set it if a release in another namespace or cluster has the same name and the same Vault.
       # role: oracle-financials-agent
       # The path of the auth method in Vault. Defaults to the name of the method.
       # mount: kubernetes
@@ -51,7 +52,7 @@ config:
 
 # The projected ServiceAccount token with which the agent logs in to Vault. Its audience makes it valid only for Vault.
 vaultToken:
-  # Must match the audience of the Vault role: vault write auth/kubernetes/role/oracle-financials-agent audience=vault …
+  # Must match the audience of the Vault role: vault write auth/kubernetes/role/ROLE audience=vault …
   # If Vault runs outside this cluster, set token_reviewer_jwt in auth/kubernetes/config. Otherwise every login fails with 403.
   audience: vault
   # The lifetime of the token, at least 600. The kubelet replaces the token before it expires, and the agent reads it at each login.
@@ -151,6 +152,7 @@ prometheusRule:
   labels: {}
 
 # A ConfigMap with the dashboard of deploy/grafana. It requires Grafana's dashboard sidecar, which finds the ConfigMap by its label.
+# The dashboard shows all agents and has a fixed uid, so enable it in only one release for each Grafana.
 dashboard:
   enabled: false
   labels:

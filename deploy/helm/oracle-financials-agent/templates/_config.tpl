@@ -4,8 +4,17 @@
 {{- if has .Values.config.vault.auth.method (list "kubernetes" "jwt") }}true{{ end -}}
 {{- end -}}
 
+{{/*
+agent.role names the Vault role and its policy after the release, so that a second release does not need the first one's. An installed
+release that logs in as oracle-financials-agent keeps that role whatever its name is, because Vault has no other role for it.
+*/}}
 {{- define "agent.role" -}}
-{{- default "oracle-financials-agent" .Values.config.vault.auth.role -}}
+{{- $role := include "agent.fullname" . -}}
+{{- $installed := lookup "v1" "ConfigMap" .Release.Namespace $role | dig "data" "config.yaml" "" | fromYaml -}}
+{{- if eq (dig "vault" "auth" "role" "" $installed) "oracle-financials-agent" -}}
+{{- $role = "oracle-financials-agent" -}}
+{{- end -}}
+{{- default $role .Values.config.vault.auth.role -}}
 {{- end -}}
 
 {{- define "agent.config" -}}

@@ -2,7 +2,10 @@
 # NOTES.txt
 The agent monitors oracle-financials in https://vault.vault.svc:8200.
 
-1. Allow the agent to log in with the auth method token_file and the policy deploy/policies/agent.hcl.
+1. Allow the agent to log in with the auth method token_file. Give it a role and a policy that no other agent uses.
+   This command prints the policy:
+
+   oracle-financials-agent policy --mount oracle-financials
 
 2. The agent is ready after it has logged in and read every mount:
 

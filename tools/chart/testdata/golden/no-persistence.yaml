@@ -2,15 +2,23 @@
 # NOTES.txt
 The agent monitors oracle-financials in https://vault.vault.svc:8200.
 
-1. Allow the agent to log in, once for each Vault. The policy deploy/policies/agent.hcl is for a mount called oracle-financials.
-   `oracle-financials-agent policy` prints the policy for other mounts:
+1. Allow the agent to log in. These commands overwrite no policy or role, because another agent may depend on it:
 
-   vault policy read oracle-financials-agent > /dev/null 2>&1 || vault policy write oracle-financials-agent deploy/policies/agent.hcl
-   vault write auth/kubernetes/role/oracle-financials-agent \
-       bound_service_account_names=fusion-oracle-financials-agent \
-       bound_service_account_namespaces=monitoring \
-       audience=vault \
-       token_policies=oracle-financials-agent token_period=1h
+   vault policy read fusion-oracle-financials-agent > /dev/null 2>&1 || \
+       oracle-financials-agent policy --mount oracle-financials | vault policy write fusion-oracle-financials-agent -
+   vault policy read fusion-oracle-financials-agent | grep -F '"oracle-financials/' > /dev/null && \
+       { vault read auth/kubernetes/role/fusion-oracle-financials-agent > /dev/null 2>&1 || \
+         vault write auth/kubernetes/role/fusion-oracle-financials-agent \
+           bound_service_account_names=fusion-oracle-financials-agent \
+           bound_service_account_namespaces=monitoring \
+           audience=vault token_policies=fusion-oracle-financials-agent token_period=1h; } && \
+       [ "$(for field in bound_service_account_names bound_service_account_namespaces token_policies; do \
+           vault read -format=table -field=$field auth/kubernetes/role/fusion-oracle-financials-agent; done)" = \
+         "[fusion-oracle-financials-agent][monitoring][fusion-oracle-financials-agent]" ] || \
+       { echo "The policy or role fusion-oracle-financials-agent does not fit this release: see step 1 of the notes." >&2; false; }
+
+   If the policy or role does not fit, and another agent uses it, set config.vault.auth.role to a new name, upgrade the release, and
+   follow its notes. If only this release uses it, compare it with the commands above, and add what it lacks, such as a new mount.
 
    If every login gets 403, Vault is outside of this cluster and has no token_reviewer_jwt in auth/kubernetes/config.
 
@@ -53,7 +61,7 @@ data:
       auth:
         jwt_file: /var/run/secrets/vault/token
         method: kubernetes
-        role: oracle-financials-agent
+        role: fusion-oracle-financials-agent
 ---
 # deployment.yaml
 apiVersion: apps/v1
@@ -90,7 +98,7 @@ spec:
         app.kubernetes.io/component: daemon
       annotations:
         # The checksum makes the Deployment replace its pod when the configuration changes.
-        checksum/config: 3e99735b596f6449a10fd2a449b824e4c4e2eaf401a3b31549cff83d862abfbd
+        checksum/config: 96730a76fa301a26b6406c5512dbdaadb7a669c8424cfe4172d11abf93675e42
     spec:
       serviceAccountName: fusion-oracle-financials-agent
       # The agent never calls the Kubernetes API. If it needs a ServiceAccount token for Vault, a projected volume provides it.
