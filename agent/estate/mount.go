@@ -102,6 +102,24 @@ type Snapshot struct {
 	Taken  time.Time
 
 	Notifications *NotifierStatus // nil outside the daemon
+	VaultHost     string          // with its port; empty outside the daemon
+}
+
+// DefaultMount is the mount that the agent reads unless it is given others.
+const DefaultMount = "oracle-financials"
+
+// NamesNeedMount reports whether people must be shown a name's mount. They need not if the default mount is the only one. A single mount
+// with another path may have the same names as that of a second agent.
+func (s Snapshot) NamesNeedMount() bool {
+	return slices.ContainsFunc(s.Mounts, func(m Mount) bool { return m.Path != DefaultMount })
+}
+
+// DisplayName returns MOUNT/NAME if names need their mount, and otherwise the name.
+func (s Snapshot) DisplayName(mount, name string) string {
+	if s.NamesNeedMount() {
+		return mount + "/" + name
+	}
+	return name
 }
 
 // Statuses returns the integrations of all mounts, ordered by mount and name.

@@ -99,13 +99,14 @@ func (p *planner) messageIDPrefix(i Incident) string {
 	afterCriticalReminder := before.isExpiryReminder() && before.Severity == account.SeverityCritical
 	mayRepeatEvent := afterCriticalReminder && i.Severity != account.SeverityCritical
 
+	id := strings.Join([]string{i.Mount, i.Name, i.LastEventSeq}, "/")
 	switch {
 	case i.LastEventSeq == "", mayRepeatEvent:
-		return fmt.Sprintf("%s/%d", i.Key, p.now.Unix())
-	case i.Since.IsZero():
-		return strings.Join([]string{i.Mount, i.Name, i.LastEventSeq}, "/")
+		id = fmt.Sprintf("%s/%d", i.Key, p.now.Unix())
+	case !i.Since.IsZero():
+		id = fmt.Sprintf("%s/%d", id, i.Since.Unix())
 	}
-	return fmt.Sprintf("%s/%s/%s/%d", i.Mount, i.Name, i.LastEventSeq, i.Since.Unix())
+	return p.findings.idOnServer(i.ServerURL, id)
 }
 
 // messageOf returns a message about an incident. It lists at most receiver.MaxMembers members, and counts all.

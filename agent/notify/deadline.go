@@ -47,7 +47,7 @@ func (f *Findings) addDeadline(mount estate.Mount, now time.Time) {
 		State:    StatePasswordsEnding,
 		Severity: account.SeverityWarning,
 		Mount:    mount.Path,
-		Title:    mount.Path + ": password logins may end on " + displayDateText(end),
+		Title:    f.mountTitle(mount.Path, "password logins may end on "+displayDateText(end)),
 		Since:    begins,
 		Text: "Applications that log in by password may lose access on " + displayDateText(end) + ", the unconfirmed deadline for tokens. " +
 			"Give these integrations a signer and let their applications read tokens, or give connectors a client secret. " +

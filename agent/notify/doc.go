@@ -7,6 +7,7 @@
 // The files follow a notification from the snapshot to the receiver:
 //
 //	what is wrong               findings*.go build the types of incident.go
+//	test or production          titles.go puts the mount and the server into titles and IDs
 //	tasks that take weeks       list.go has what deadline.go and undated.go share
 //	who hears of it             match.go finds a receiver's scope, and findings_scope.go narrows the findings to it
 //	which messages are due      plan.go calls announce.go, group*.go, failed_repair.go, outage.go, resolve.go, expiry.go and roles.go

@@ -12,7 +12,7 @@ func (p *planner) emptiedMountIncidents() (incidents []Incident) {
 				State:    StateMountEmpty,
 				Severity: account.SeverityCritical,
 				Mount:    mount,
-				Title:    mount + ": all integrations are gone",
+				Title:    p.findings.mountTitle(mount, "all integrations are gone"),
 				Text: "Applications get no credentials, because the mount had integrations, and has none any more. " +
 					"Disabling a mount deletes all its data, which a snapshot of Vault can restore. " +
 					"If you meant to empty it, remove it from the agent's mounts.",

@@ -161,13 +161,14 @@ func (p *planner) expiryReminderOf(due ExpiringPassword) receiver.Message {
 		verb = "reaches its maximum age"
 	}
 
+	id := fmt.Sprintf("%s/%s/expiry/%s/%d", due.Mount, due.Name, due.expiryDate(), due.ThresholdDays)
 	m := receiver.Message{
-		ID:                   fmt.Sprintf("%s/%s/expiry/%s/%d", due.Mount, due.Name, due.expiryDate(), due.ThresholdDays),
+		ID:                   p.findings.idOnServer(due.ServerURL, id),
 		ProblemKey:           due.Key,
 		Kind:                 receiver.Expiry,
 		Severity:             due.Severity,
 		State:                StateExpiry,
-		Title:                fmt.Sprintf("%s: password %s %s", due.Name, verb, inDays(due.ThresholdDays)),
+		Title:                p.findings.entryTitle(due.Mount, due.Name, due.ServerURL, "password "+verb+" "+inDays(due.ThresholdDays)),
 		Text:                 due.Text,
 		RepairCommand:        due.RepairCommand,
 		Time:                 p.now,
@@ -249,12 +250,13 @@ func (p *planner) groupReminderOf(passwords []ExpiringPassword) receiver.Message
 		})
 	}
 
+	problem := fmt.Sprintf("%d passwords %s %s", len(passwords), verb, inDays(first.ThresholdDays))
 	return receiver.Message{
 		ProblemKey:           key,
 		Kind:                 receiver.Expiry,
 		Severity:             first.Severity,
 		State:                StateExpiry,
-		Title:                fmt.Sprintf("%s: %d passwords %s %s", estate.PodHostPort(first.ServerURL), len(passwords), verb, inDays(first.ThresholdDays)),
+		Title:                p.findings.podTitle(first.Mount, first.ServerURL, problem),
 		Text:                 groupMessageText("", members),
 		RepairCommand:        sharedRepairCommand(members),
 		Time:                 p.now,

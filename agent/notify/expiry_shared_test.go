@@ -55,7 +55,7 @@ func wantSubjects(t *testing.T, messages []receiver.Message, want ...string) {
 		if m.CloseReason != "" {
 			tag = string(m.CloseReason)
 		}
-		got = append(got, m.Time.Format("01-02 15:04 ")+tag+" "+m.Title)
+		got = append(got, m.Time.Format("01-02 15:04 ")+tag+" "+shortTitle(m.Title))
 	}
 
 	if !slices.Equal(got, want) {

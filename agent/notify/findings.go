@@ -48,6 +48,7 @@ func FindingsOf(snapshot estate.Snapshot, down MountDownTimes, now time.Time) Fi
 		HasNoPasswordByKey:         map[string]bool{},
 		NamespaceByMount:           map[string]string{},
 		PasswordEndDateByMount:     map[string]time.Time{},
+		snapshot:                   snapshot,
 	}
 
 	for _, mount := range snapshot.Mounts {
@@ -129,7 +130,7 @@ func (f *Findings) addUnreadableMount(mount estate.Mount, down MountDownTimes, n
 		State:    StateSourceDown,
 		Severity: account.SeverityCritical,
 		Mount:    mount.Path,
-		Title:    mount.Path + ": cannot be read",
+		Title:    f.mountTitle(mount.Path, "cannot be read"),
 		Since:    since,
 		Text: "Applications may get no credentials, and a lock would go unnoticed, because the agent cannot read the mount. " +
 			mount.ReadFault,
@@ -153,7 +154,7 @@ func (f *Findings) addLateSweep(mount estate.Mount, now time.Time) {
 		State:         StateSweepLate,
 		Severity:      account.SeverityWarning,
 		Mount:         mount.Path,
-		Title:         mount.Path + ": checks are late",
+		Title:         f.mountTitle(mount.Path, "checks are late"),
 		Since:         now.Add(-lag),
 		Text:          text,
 		RepairCommand: shell.Mount(mount.Path).Write("sweep"),
@@ -175,7 +176,7 @@ func (f *Findings) addStorageFailure(mount estate.Mount) {
 		Reason:        string(status.Reason),
 		Severity:      status.Severity,
 		Mount:         mount.Path,
-		Title:         mount.Path + ": results cannot be stored",
+		Title:         f.mountTitle(mount.Path, "results cannot be stored"),
 		Text:          status.Message,
 		RepairCommand: status.RepairCommand,
 	}
@@ -207,21 +208,3 @@ func (f *Findings) noteVerified(key string, times ...*time.Time) {
 		}
 	}
 }
-
-// problemName returns a problem's name for message titles. That is normally the state. Where the state would mislead, the name comes
-// from the reason.
-func problemName(state, reason string) string {
-	switch {
-	case reason == string(account.ReasonDisabledInVault):
-		return "disabled in Vault"
-	case reason == string(account.ReasonPastMaxAge), reason == string(account.ReasonStorageFailing), reason == string(account.ReasonStorageUnreadable):
-		return withSpaces(reason)
-	case state == string(account.StateOK) && reason != "":
-		return withSpaces(reason)
-	}
-	return withSpaces(state)
-}
-
-func titleOf(name, problem string) string { return name + ": " + withSpaces(problem) }
-
-func withSpaces(word string) string { return strings.ReplaceAll(word, "_", " ") }

@@ -37,7 +37,7 @@ func (f *Findings) addDirectory(directory estate.Directory, failing failingByHos
 		Key:       key,
 		State:     string(standing),
 		Severity:  directory.Severity(),
-		Title:     titleOf(name, string(standing)),
+		Title:     f.entryTitle(directory.Mount, name, directory.URL, withSpaces(string(standing))),
 		Mount:     directory.Mount,
 		Name:      name,
 		ServerURL: directory.URL,

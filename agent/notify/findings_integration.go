@@ -51,7 +51,9 @@ func (f *Findings) addIntegration(mount estate.Mount, status estate.Status, fail
 	case status.State == account.StateUnreachable:
 		failing.add(hostIncidentOf(key, status, now))
 	default:
-		f.Incidents = append(f.Incidents, incidentOf(key, status, now))
+		incident := incidentOf(key, status, now)
+		incident.Title = f.entryTitle(status.Mount, status.Name, status.ServerURL, problemName(incident.State, incident.Reason))
+		f.Incidents = append(f.Incidents, incident)
 	}
 }
 
@@ -72,7 +74,7 @@ func isInconclusive(status estate.Status, now time.Time) bool {
 	return status.InPlannedChange(now) && beganWithin(estate.PlannedChangeTimeout)
 }
 
-// incidentOf returns the incident for the problem that a status shows.
+// incidentOf returns the incident for the problem that a status shows, without a title, which the member of an outage does not need.
 func incidentOf(key string, status estate.Status, now time.Time) Incident {
 	// An expiry that Oracle does not enforce is misleading, unless the problem is that the password is past its maximum age.
 	unenforcedExpiry := status.ExpiresByPolicyOnly() && status.Reason != account.ReasonPastMaxAge
@@ -83,7 +85,6 @@ func incidentOf(key string, status estate.Status, now time.Time) Incident {
 		State:                     string(status.State),
 		Reason:                    string(status.Reason),
 		Severity:                  status.Severity,
-		Title:                     titleOf(status.Name, problemName(string(status.State), string(status.Reason))),
 		Text:                      status.Message,
 		RepairCommand:             status.RepairCommand,
 		Mount:                     status.Mount,

@@ -31,7 +31,7 @@ func (f *Findings) addSigners(mount estate.Mount, failing failingByHost, now tim
 		troubled[signer.Name] = true
 
 		// An unreachable signer joins its host's outage, unless that message would omit an expiring certificate.
-		incident := signerIncident(key, signer, severity, integrations[signer.Name], now)
+		incident := f.signerIncident(key, signer, severity, integrations[signer.Name], now)
 		if standing == account.SignerUnreachable && !signer.CertificateUrgent(now) {
 			incident.SuspectedUnreachable = signer.BrieflyUnreachable(now)
 			failing.add(incident)
@@ -43,7 +43,7 @@ func (f *Findings) addSigners(mount estate.Mount, failing failingByHost, now tim
 }
 
 // signerIncident returns the incident of a signer in trouble, which the given number of integrations use.
-func signerIncident(key string, signer estate.Signer, severity account.Severity, integrations int, now time.Time) Incident {
+func (f *Findings) signerIncident(key string, signer estate.Signer, severity account.Severity, integrations int, now time.Time) Incident {
 	name := "signers/" + signer.Name
 	standing := signer.DisplayState(now)
 	if signer.BrieflyUnreachable(now) && signer.CertificateUrgent(now) { // a brief failure does not replace the certificate's alert
@@ -54,7 +54,7 @@ func signerIncident(key string, signer estate.Signer, severity account.Severity,
 		Key:           key,
 		State:         string(standing),
 		Severity:      severity,
-		Title:         titleOf(name, string(standing)),
+		Title:         f.entryTitle(signer.Mount, name, signer.URL, withSpaces(string(standing))),
 		Text:          signer.Message + fmt.Sprintf(" Integrations that use it: %d.", integrations),
 		RepairCommand: signer.RepairCommand,
 		Mount:         signer.Mount,

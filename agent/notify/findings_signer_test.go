@@ -68,7 +68,7 @@ func TestFailingSignerIsOneIncident(t *testing.T) {
 	} {
 		got := map[string]string{}
 		for _, i := range notify.FindingsOf(row.snapshot, nil, start).AllIncidents() {
-			got[i.Title] = string(i.Severity)
+			got[shortTitle(i.Title)] = string(i.Severity)
 		}
 		if diff := cmp.Diff(row.want, got); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
@@ -115,7 +115,7 @@ func TestSignerIncidentIsSentOnceAndResolved(t *testing.T) {
 		var messages []receiver.Message
 		messages, told = notify.NextMessages(told, notify.FindingsOf(withSigner(state, 365*day), nil, now), to, now)
 		for _, m := range messages {
-			got = append(got, string(m.Kind)+" "+m.Title+": "+m.Text)
+			got = append(got, string(m.Kind)+" "+shortTitle(m.Title)+": "+m.Text)
 		}
 	}
 

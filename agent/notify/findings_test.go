@@ -99,7 +99,8 @@ func TestLookFindsIncidents(t *testing.T) {
 			}
 
 			got := seen.AllIncidents()[0]
-			if diff := cmp.Diff([]string{row.title, string(row.severity), row.text}, []string{got.Title, string(got.Severity), got.Text}); diff != "" {
+			want := []string{row.title, string(row.severity), row.text}
+			if diff := cmp.Diff(want, []string{shortTitle(got.Title), string(got.Severity), got.Text}); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)
 			}
 		})

@@ -192,9 +192,9 @@ func (p *planner) withMembers(i Incident, members []Incident) Incident {
 	if i.hasShareableProblem() {
 		count = "several integrations"
 	}
-	i.Title = fmt.Sprintf("%s: %s %s", estate.PodHostPort(i.ServerURL), count, problemName(i.State, i.Reason))
+	i.Title = p.findings.podTitle(i.Mount, i.ServerURL, count+" "+problemName(i.State, i.Reason))
 	if i.Reason == string(account.ReasonRotationStopped) || i.Reason == string(account.ReasonClientSecretOld) {
-		i.Title = fmt.Sprintf("%s: %s for %s", estate.PodHostPort(i.ServerURL), problemName(i.State, i.Reason), count)
+		i.Title = p.findings.podTitle(i.Mount, i.ServerURL, problemName(i.State, i.Reason)+" for "+count)
 	}
 
 	i.Members = membersOf(members)

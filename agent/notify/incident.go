@@ -183,7 +183,8 @@ type Findings struct {
 	// PasswordEndDateByMount holds the password_end_date of each mount that has one, by mount.
 	PasswordEndDateByMount map[string]time.Time
 
-	possiblePodFaultIncidents []Incident    // the incidents that a fault of the pod can cause, including those outside the scope
-	receiverScope             receiverScope // nil unless the findings were narrowed for a receiver
-	previousReceiverScope     receiverScope // the receiver's scope when messages were last planned
+	snapshot                  estate.Snapshot // for the names in titles and IDs
+	possiblePodFaultIncidents []Incident      // the incidents that a fault of the pod can cause, including those outside the scope
+	receiverScope             receiverScope   // nil unless the findings were narrowed for a receiver
+	previousReceiverScope     receiverScope   // the receiver's scope when messages were last planned
 }

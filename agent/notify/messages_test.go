@@ -79,7 +79,7 @@ func TestRecreatedIntegrationGetsNewMessageIDs(t *testing.T) {
 		messages, _ := notify.NextMessages(notify.SentLog{}, notify.FindingsOf(snapshotOf(status), nil, start), defaultReceiver(), start)
 		return messages[0].ID
 	}
-	if first, again := id(start), id(start.Add(time.Hour)); first == again || first != id(start) || !strings.HasPrefix(first, "m/gl/2/") {
+	if first, again := id(start), id(start.Add(time.Hour)); first == again || first != id(start) || !strings.Contains(first, "m/gl/2/") {
 		t.Errorf("the ids are %s and %s", first, again)
 	}
 }

@@ -80,9 +80,10 @@ func (p *planner) joinsOutage(i Incident, e SentIncident) bool {
 func (p *planner) outage(key string, host FailingHost, members []Incident) Incident {
 	slices.SortStableFunc(members, func(a, z Incident) int { return estate.CompareSeverities(z.Severity, a.Severity) })
 	worst := members[0]
-	name := worst.Name
-	if len(members) > 1 {
-		name = host.Name
+	podTitle := p.findings.podTitle(host.Mount, host.Name, string(account.StateUnreachable))
+	title := podTitle
+	if len(members) == 1 {
+		title = p.findings.entryTitle(host.Mount, worst.Name, host.Name, string(account.StateUnreachable))
 	}
 
 	outage := Incident{
@@ -90,7 +91,7 @@ func (p *planner) outage(key string, host FailingHost, members []Incident) Incid
 		State:     string(account.StateUnreachable),
 		Reason:    worst.Reason,
 		Severity:  worst.Severity,
-		Title:     titleOf(name, string(account.StateUnreachable)),
+		Title:     title,
 		Text:      worst.Text,
 		Mount:     host.Mount,
 		ServerURL: worst.ServerURL,
@@ -112,7 +113,7 @@ func (p *planner) outage(key string, host FailingHost, members []Incident) Incid
 	}
 
 	e := p.sentLog.Entries[key]
-	outage = host.withPodAdvice(host.withOtherTeamEvidence(outage, members, e), members)
+	outage = host.withPodAdvice(host.withOtherTeamEvidence(outage, members, e, podTitle), members)
 
 	// An open outage keeps its higher severity while some members are only suspected, because their checks have yet to show that it is over.
 	wasWorse := e.isOpen() && estate.CompareSeverities(e.Severity, outage.Severity) > 0
@@ -143,8 +144,8 @@ func (h FailingHost) hasOtherTeamOutageAt(at time.Time) bool {
 }
 
 // withOtherTeamEvidence returns the outage completed from another team's integration that is unreachable for the same cause, if there is
-// one. members are the incidents in the outage, and e is its entry in the sent log.
-func (h FailingHost) withOtherTeamEvidence(outage Incident, members []Incident, e SentIncident) Incident {
+// one. members are the incidents in the outage, e is its entry in the sent log, and podTitle is its title if it concerns the whole pod.
+func (h FailingHost) withOtherTeamEvidence(outage Incident, members []Incident, e SentIncident, podTitle string) Incident {
 	began := e.Since
 	if !e.isOpen() {
 		began = slices.MinFunc(members, func(a, z Incident) int { return a.Since.Compare(z.Since) }).Since
@@ -155,7 +156,7 @@ func (h FailingHost) withOtherTeamEvidence(outage Incident, members []Incident, 
 
 	// The other team's integration counts like a member: it extends the time in which the next member can join the outage.
 	if !e.isOpen() || e.mayShareCauseWith(h.latestOutOfScopeIncident.Symptom) {
-		outage.Title = titleOf(h.Name, outage.State)
+		outage.Title = podTitle
 		outage.About = receiver.IntegrationInfo{Owner: outage.About.Owner}
 		outage.LastMemberOnsetAt = clock.Later(outage.LastMemberOnsetAt, h.latestOutOfScopeIncident.Since)
 	}

@@ -82,7 +82,7 @@ func TestDisabledInVaultIsNotBlamedOnOracle(t *testing.T) {
 		expect := newRestartingPlanner(t, defaultReceiver())
 		statuses := many(n, account.StateDisabled, 1, func(s *estate.Status) { s.Reason, s.Severity = account.ReasonDisabledInVault, account.SeverityCritical })
 		for _, m := range slices.Concat(expect(1, 0, statuses...), expect(1, day, statuses...), expect(1, 2*day, many(n, account.StateOK, 2)...)) {
-			if !strings.HasSuffix(m.Title, "disabled in Vault") {
+			if !strings.HasSuffix(shortTitle(m.Title), "disabled in Vault") {
 				t.Errorf("%s: %q", m.Kind, m.Title)
 			}
 		}

@@ -300,7 +300,7 @@ func TestSimilarIncidentsOfOneServerAreGrouped(t *testing.T) {
 	if len(group.GroupMembers) != 50 || group.MemberCount != 200 {
 		t.Errorf("the group lists %d of %d members, want 50 of 200", len(group.GroupMembers), group.MemberCount)
 	}
-	if want := "pod.example.com: 200 locked"; group.Title != want {
+	if want := "m/pod.example.com: 200 locked"; group.Title != want {
 		t.Errorf("title = %q, want %q", group.Title, want)
 	}
 	if group.Name != "" {

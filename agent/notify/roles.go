@@ -43,7 +43,7 @@ func (f *Findings) addRoleChange(status estate.Status, now time.Time) {
 		Key:       keyOf("roles", status.Mount, status.Name, event),
 		State:     StateRolesChanged,
 		Severity:  account.SeverityWarning,
-		Title:     fmt.Sprintf("%s: roles of %s changed", status.Name, change.Username),
+		Title:     f.entryTitle(status.Mount, status.Name, status.ServerURL, "roles of "+change.Username+" changed"),
 		Text:      text,
 		Since:     change.Time,
 		Mount:     status.Mount,
@@ -62,9 +62,9 @@ func (p *planner) announceRoleChanges() {
 		if len(batch) > 1 {
 			i = p.mergeIncidents(batch)
 			i.Key = batch[0].Key + "/group"
-			i.Title = fmt.Sprintf("%s: roles of %d users changed", estate.PodHostPort(i.ServerURL), len(batch))
+			i.Title = p.findings.podTitle(i.Mount, i.ServerURL, fmt.Sprintf("roles of %d users changed", len(batch)))
 		}
-		messages = append(messages, messageOf(i, receiver.Roles, i.Key, "", p.now))
+		messages = append(messages, messageOf(i, receiver.Roles, p.findings.idOnServer(i.ServerURL, i.Key), "", p.now))
 	}
 
 	// During quiet hours the finished messages wait in the sent log. The engine reports only a user's last change, so building them later

@@ -27,14 +27,20 @@ const pod = "https://pod.example.com"
 
 var reminderTime = regexp.MustCompile(`/r[0-9]+$`)
 
-// short removes the incident's start time from a message ID, which is the same in all tests, and writes a reminder's time as a date.
+// short removes the pod and the incident's start time from a message ID, which are the same in most tests, and writes a reminder's time as a date.
 func short(id string) string {
+	id = strings.TrimPrefix(id, "pod.example.com/")
 	id = reminderTime.ReplaceAllStringFunc(id, func(suffix string) string {
 		seconds, _ := strconv.ParseInt(suffix[2:], 10, 64)
 		return time.Unix(seconds, 0).UTC().Format("/r01-02")
 	})
 	return strings.ReplaceAll(id, fmt.Sprintf("/%d", start.Add(-time.Minute).Unix()), "")
 }
+
+var titlePlace = regexp.MustCompile(`^m/| on [a-z]+\.example\.com$`)
+
+// shortTitle removes the mount and the server from a title, which titles_test.go checks.
+func shortTitle(title string) string { return titlePlace.ReplaceAllString(title, "") }
 
 // integration returns a status in the given state, with the reason and severity that the engine would report.
 func integration(name string, state account.State, seq int64, change ...func(*estate.Status)) estate.Status {

@@ -40,7 +40,7 @@ func (f *Findings) addUnknownExpiries(mount estate.Mount) {
 			Severity:  account.SeverityWarning,
 			Mount:     mount.Path,
 			ServerURL: statuses[0].ServerURL,
-			Title:     pod + ": password expiry unknown",
+			Title:     f.podTitle(mount.Path, pod, "password expiry unknown"),
 			Text: "Applications may lose access without a reminder, because these passwords were stored without their dates. " +
 				"Give each the day on which it was set in Fusion. " + wording.NoGuessAdvice,
 		}

@@ -36,7 +36,7 @@ func (v StatusView) writeEmptyMessage(w io.Writer) error {
 	}
 
 	where := ""
-	mount := "oracle-financials"
+	mount := estate.DefaultMount
 	if len(v.Mounts) > 0 {
 		where = " in " + printableLine(strings.Join(v.Mounts, ", "))
 		mount = printableLine(v.Mounts[0])

@@ -20,6 +20,7 @@ type integrationProblem struct {
 	integrationLine
 	diagnosis
 	DiagnosisIsExample      bool // the diagnosis is only an example, because those of the other integrations differ
+	ShowMount               bool
 	AffectedSince           moment
 	Owners                  []string
 	OmittedOwnerCount       int
@@ -88,6 +89,7 @@ func integrationProblemOf(s estate.Snapshot, p estate.Problem, whole estate.Caus
 		integrationLine:         integrationLineOf(first, q, now),
 		diagnosis:               diagnosisOf(advice.Message, advice.RepairCommand, withoutRotationOffWarning(first, advice.Warnings)),
 		DiagnosisIsExample:      !adviceFitsAll,
+		ShowMount:               s.NamesNeedMount(),
 		AffectedSince:           momentOf(badgeSince(statusWithMount{&oldest, mount}), now),
 		Owners:                  owners[:min(len(owners), maxNamesPerProblem)],
 		OmittedOwnerCount:       max(0, len(owners)-maxNamesPerProblem),

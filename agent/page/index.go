@@ -115,7 +115,7 @@ func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 	v.KeywordTallies = integrationCountLinksOf(all, q)
 	v.SeverityTallies = severityTalliesOf(all, q)
 	v.List = integrationListOf(s, all, q, now)
-	v.NextToExpire = nextExpiry(all, q, now)
+	v.NextToExpire = nextExpiry(s, all, q, now)
 	v.AssumedExpiryText = assumedExpiryText(all, now)
 	v.nameOnlyPodOnce(all)
 
@@ -260,7 +260,7 @@ func assumedExpiryText(all []statusWithMount, now time.Time) string {
 }
 
 // nextExpiry returns the integration whose password expires next, or nil if no expiry is in the future.
-func nextExpiry(all []statusWithMount, q query, now time.Time) *integrationLine {
+func nextExpiry(s estate.Snapshot, all []statusWithMount, q query, now time.Time) *integrationLine {
 	var next *statusWithMount
 	for i, r := range all {
 		if end := effectivePasswordExpiry(r, now); end != nil && now.Before(*end) && !r.ExpiresByPolicyOnly() && (next == nil || end.Before(*next.Expiry)) {
@@ -273,5 +273,6 @@ func nextExpiry(all []statusWithMount, q query, now time.Time) *integrationLine 
 	}
 
 	l := integrationLineOf(*next, q, now)
+	l.Name = s.DisplayName(l.Mount, l.Name)
 	return &l
 }

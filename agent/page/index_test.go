@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"golang.org/x/net/html"
+
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/page/pagetest"
@@ -283,6 +285,34 @@ func TestFiltersApplyToProblems(t *testing.T) {
 		}
 		if strings.Join(got, ", ") != want {
 			t.Errorf("%s shows the problems %q, want %q", target, got, want)
+		}
+	}
+}
+
+func TestNamesHaveTheirMountUnlessOnlyTheDefaultIsRead(t *testing.T) {
+	prod := pagetest.Mount(t, estate.DefaultMount, nil, locked("gl"))
+	test := pagetest.Mount(t, "test", nil, locked("gl"))
+
+	for name, tt := range map[string]struct {
+		mounts []estate.Mount
+		want   bool
+	}{
+		"the default mount": {[]estate.Mount{prod}, false},
+		"another mount":     {[]estate.Mount{test}, true},
+		"two mounts":        {[]estate.Mount{prod, test}, true},
+	} {
+		f := fixtureOf(tt.mounts...)
+		mount := tt.mounts[0].Path
+		index := f.page(t, "/")
+
+		for place, node := range map[string]*html.Node{
+			"the next expiry": byClass(index, "sub")[0],
+			"the problem":     byClass(byClass(index, "trouble")[0], "who")[0],
+			"the tab":         elements(f.page(t, "/"+pathOf(mount, "gl")), "title")[0],
+		} {
+			if got := text(node); strings.Contains(got, mount) != tt.want {
+				t.Errorf("%s: %s is %q, want its mount: %t", name, place, got, tt.want)
+			}
 		}
 	}
 }

@@ -55,8 +55,8 @@ type eventLine struct {
 	RolesChangeText string
 }
 
-// integrationOf returns the view of an integration's own page.
-func integrationOf(r statusWithMount, history historyResult, now time.Time, f frame) integrationView {
+// integrationOf returns the view of an integration's own page. displayName is its name in the browser's tab.
+func integrationOf(r statusWithMount, displayName string, history historyResult, now time.Time, f frame) integrationView {
 	s := parseStatusDetails(r.Status)
 	v := integrationView{
 		Line:          integrationLineOf(r, query{}, now),
@@ -104,9 +104,9 @@ func integrationOf(r statusWithMount, history historyResult, now time.Time, f fr
 	}
 
 	v.Frame = f.withDataTime(now, v.Mount)
-	v.Frame.Title = r.Name + ": " + v.Line.Badge.Label
+	v.Frame.Title = displayName + ": " + v.Line.Badge.Label
 	if !r.mount.Up {
-		v.Frame.Title = r.Name + ": " + vaultUnreadableTitle
+		v.Frame.Title = displayName + ": " + vaultUnreadableTitle
 	}
 	return v
 }

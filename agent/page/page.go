@@ -104,7 +104,8 @@ func (p *pages) integration(w http.ResponseWriter, r *http.Request) {
 	f := p.frame(r, readQuery(r.URL.Query()))
 
 	if found, known := findIntegrationRow(snapshot, path); known {
-		view := integrationOf(found, p.readHistory(r.Context(), found), p.now(), f)
+		name := snapshot.DisplayName(found.mount.Path, found.Name)
+		view := integrationOf(found, name, p.readHistory(r.Context(), found), p.now(), f)
 		view.Receivers = receiverLabelsOf(snapshot.Notifications, *found.Status)
 		p.render(w, r, http.StatusOK, "integration", view)
 		return

@@ -1,8 +1,10 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"net/url"
+	"os"
 	"reflect"
 	"strings"
 	"sync"
@@ -37,13 +39,22 @@ func newNotifyingAgent(daemon *agent.Agent, log hclog.Logger) (*notifyingAgent, 
 	}
 
 	a.notifier, err = notify.New(notify.Options{
-		Source:       daemon.Snapshot,
+		Source:       a.snapshotWithVaultHost,
 		Disk:         diskOf(loaded.StateDir),
 		Log:          log,
 		Link:         a.link,
 		PlanInterval: min(notify.DefaultPlanInterval, loaded.Interval), // look for new notifications at least once per polling interval
 	}, to)
 	return a, err
+}
+
+// snapshotWithVaultHost returns the daemon's snapshot with the host of Vault's address. The rest of that may be secret.
+func (a *notifyingAgent) snapshotWithVaultHost() estate.Snapshot {
+	snapshot := a.Agent.Snapshot()
+	if address, err := url.Parse(cmp.Or(a.Config().Vault.Address, os.Getenv("VAULT_ADDR"), os.Getenv("BAO_ADDR"))); err == nil {
+		snapshot.VaultHost = estate.PodHostPort(address.Host)
+	}
+	return snapshot
 }
 
 func diskOf(dir string) notify.Disk {

@@ -224,7 +224,7 @@ func TestMainJobWithoutDirectory(t *testing.T) {
 	mails := mailTo(m)
 	e2etest.Await(t, "a scheduled check", func() bool { return m.Read("status/gl").Text("last_success_time") != written })
 	m.Patch("integrations/gl", e2etest.Fields{"password_set_time": time.Now().AddDate(0, 0, -80).Format(time.RFC3339)}).Want(http.StatusOK)
-	mails.await(t, "Subject: [warning] gl: ")
+	mails.await(t, "Subject: [warning] "+m.Path+"/gl: ")
 	commands := regexp.MustCompile(`(?m)^ {4}\S.*`).FindAllString(mails.String(), -1)
 	if len(commands) != 1 {
 		t.Fatalf("the mail has the commands %q, want one", commands)
@@ -239,7 +239,7 @@ func TestMainJobWithoutDirectory(t *testing.T) {
 	d.answer("", "done", "Password:", password, "Once more:", password)
 	d.wantEnd(0, served)
 	wantWorking()
-	mails.await(t, "Subject: [resolved] gl: ")
+	mails.await(t, "Subject: [resolved] "+m.Path+"/gl: ")
 	mails.await(t, clock.ReadableIn(m.Read("status/gl").Text("password_expiry_time")))
 	e2etest.Pause(t, 10*time.Second) // for a third mail
 	if n := strings.Count(mails.String(), "Subject: "); n != 2 {

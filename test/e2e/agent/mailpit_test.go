@@ -37,7 +37,7 @@ func TestRealMailpitGetsLockoutAndItsEndInOneThread(t *testing.T) {
 
 	e2etest.MustDo(t, pod.Pod().Lock(e2etest.User))
 	status := m.CheckWhenAllowed("gl").Has(e2etest.Fields{"state": "locked"})
-	first := pit.await("[critical] gl: locked")
+	first := pit.await("[critical] " + m.Path + "/gl: locked")
 	t.Logf("Subject: %s\n\n%s", first.Subject, first.Text)
 	for _, want := range []string{status.Text("message"), "\n    " + status.Text("action") + "\r\n", e2etest.User, owner, m.Path + "/status/gl"} {
 		if !strings.Contains(first.Text, want) {
@@ -53,7 +53,7 @@ func TestRealMailpitGetsLockoutAndItsEndInOneThread(t *testing.T) {
 		e2etest.Await(t, "the recovery", func() bool { return m.CheckWhenAllowed("gl").Data["state"] == "ok" })
 	})
 	var header mail.Header
-	pit.get("message/"+pit.await("[resolved] gl: locked").ID+"/headers", &header)
+	pit.get("message/"+pit.await("[resolved] "+m.Path+"/gl: locked").ID+"/headers", &header)
 	if want := "<" + first.MessageID + ">"; header.Get("In-Reply-To") != want || header.Get("References") != want {
 		t.Errorf("the end does not refer to %s: %v", want, header)
 	}

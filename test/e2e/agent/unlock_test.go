@@ -23,7 +23,7 @@ func TestOperatorWithoutPasswordRepairsLockFromMail(t *testing.T) {
 
 	e2etest.MustDo(t, pod.Pod().Lock(e2etest.User))
 	m.Write("check/gl", nil).Has(e2etest.Fields{"state": "rejected"})
-	mails.await(t, "Subject: [critical] gl: ")
+	mails.await(t, "Subject: [critical] "+m.Path+"/gl: ")
 	mails.await(t, "unlock")
 	command := strings.TrimSpace(regexp.MustCompile(`(?m)^ {4}\S.*`).FindString(mails.String()))
 
@@ -34,7 +34,7 @@ func TestOperatorWithoutPasswordRepairsLockFromMail(t *testing.T) {
 	d.answer("", "done", "Password:", "", "(done/keep/quit)", "keep", "(yes/no)", "yes")
 	d.wantEnd(0, served)
 
-	mails.await(t, "Subject: [resolved] gl: ")
+	mails.await(t, "Subject: [resolved] "+m.Path+"/gl: ")
 	if obeyingTTL(m.WithPolicy(e2etest.ApplicationPolicy))(t.Context()) != password {
 		t.Error("applications do not get the password from before the lock")
 	}

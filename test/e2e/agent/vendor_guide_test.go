@@ -88,7 +88,7 @@ func TestMainJobOnAServerFromTheVendorsGuide(t *testing.T) {
 
 	// Nobody requests the check that finds the lock.
 	guide.locked.Store(true)
-	outputs := map[string]string{"the mail": nextMail(t, inbox, "[critical] gl: rejected").Body}
+	outputs := map[string]string{"the mail": nextMail(t, inbox, "[critical] "+m.Path+"/gl: rejected").Body}
 	outputs["the status"] = a.wantExit(2, "status", "gl")
 	_, outputs["the page"] = a.get("/integrations/" + m.Path + "/gl")
 	receivers.await("gl: rejected", false)
@@ -110,7 +110,7 @@ func TestMainJobOnAServerFromTheVendorsGuide(t *testing.T) {
 
 	guide.locked.Store(false)
 	operator.Write("reconcile/gl", e2etest.Fields{"action": "release"}).Want(http.StatusOK).Has(e2etest.Fields{"state": "ok"})
-	nextMail(t, inbox, "[resolved] gl: rejected")
+	nextMail(t, inbox, "[resolved] "+m.Path+"/gl: rejected")
 
 	if n := guide.rejected.Load(); n != 1 {
 		t.Errorf("the server has rejected %d logins, want 1", n)
