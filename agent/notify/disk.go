@@ -1,6 +1,7 @@
 package notify
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -9,6 +10,8 @@ import (
 	"runtime"
 	"strings"
 	"time"
+
+	"github.com/gofrs/flock"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
@@ -25,7 +28,11 @@ const (
 	fileName           = "notifications.json"
 	tempSuffix         = ".tmp"
 	unreadableFileName = fileName + ".bad"
+	lockFileName       = "agent.lock"
 )
+
+// lockWait is how long Lock waits for an agent that is still stopping. A script or Kubernetes may start the next one without waiting.
+const lockWait = 2 * time.Second
 
 // maxUnreadableFiles is how many unreadable state files SetAside keeps. Once that many exist, SetAside overwrites the newest of them.
 const maxUnreadableFiles = 10
@@ -36,10 +43,34 @@ const staleTempAge = time.Minute
 // folderMode keeps the record of notifications private.
 const folderMode = 0o700
 
-// Dir is a Disk in a folder, which is created if necessary. Agents that share a folder overwrite each other's state.
+// Dir is a Disk in a folder, which is created if necessary. Agents that share a folder would overwrite each other's state, so each
+// calls Lock first.
 type Dir string
 
 var _ Disk = Dir("")
+
+// ErrDirInUse is the error of Dir.Lock if another process has the lock.
+var ErrDirInUse = errors.New("another agent uses this folder")
+
+// Lock reserves the folder until unlock is called or the process ends, however it ends. The file stays, because a second process could lock
+// a new file while a third still has the deleted one.
+func (d Dir) Lock(ctx context.Context) (unlock func(), err error) {
+	if err := os.MkdirAll(string(d), folderMode); err != nil {
+		return nil, err
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, lockWait)
+	defer cancel()
+	lock := flock.New(d.path(lockFileName))
+	_, err = lock.TryLockContext(ctx, lockWait/20)
+	switch {
+	case err != nil && ctx.Err() != nil: // the wait has ended
+		return nil, ErrDirInUse
+	case err != nil:
+		return nil, err
+	}
+	return func() { _ = lock.Unlock() }, nil
+}
 
 // Read implements Disk.
 func (d Dir) Read() ([]byte, error) {

@@ -1,12 +1,14 @@
 package notify_test
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -260,4 +262,25 @@ func TestNowhereStoresNothing(t *testing.T) {
 	if m := notify.TestMessage(start); m.Kind != receiver.Test || m.ID == "" || m.ID == notify.TestMessage(start.Add(1)).ID {
 		t.Errorf("a test message must have an id of its own: %+v", m)
 	}
+}
+
+func TestLockWaitsOnlyForAnAgentThatStops(t *testing.T) {
+	t.Parallel()
+	dir := notify.Dir(filepath.Join(t.TempDir(), "new"))
+	synctest.Test(t, func(t *testing.T) {
+		unlock, err := dir.Lock(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := dir.Lock(t.Context()); !errors.Is(err, notify.ErrDirInUse) {
+			t.Errorf("beside a running agent: got %v, want %v", err, notify.ErrDirInUse)
+		}
+
+		time.AfterFunc(time.Second, unlock)
+		unlock, err = dir.Lock(t.Context())
+		if err != nil {
+			t.Fatalf("after an agent that takes a second to stop: %v", err)
+		}
+		unlock()
+	})
 }

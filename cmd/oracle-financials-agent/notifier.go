@@ -3,6 +3,8 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
+	"fmt"
 	"net/url"
 	"os"
 	"reflect"
@@ -55,6 +57,24 @@ func (a *notifyingAgent) snapshotWithVaultHost() estate.Snapshot {
 		snapshot.VaultHost = estate.PodHostPort(address.Host)
 	}
 	return snapshot
+}
+
+// lockStateDir keeps other agents out of dir until unlock is called. If the folder cannot be locked at all, the agent runs anyway, as it
+// does if it cannot write there: a duplicate is better than no message.
+func lockStateDir(ctx context.Context, dir string, log hclog.Logger) (unlock func(), err error) {
+	if dir == "" {
+		return func() {}, nil
+	}
+
+	unlock, err = notify.Dir(dir).Lock(ctx)
+	switch {
+	case errors.Is(err, notify.ErrDirInUse):
+		return nil, fmt.Errorf("another agent is running with the state_dir %s: stop it, or give this agent a state_dir of its own", dir)
+	case err != nil:
+		log.Warn("failed to lock state_dir, so a second agent could overwrite its files: let the agent's user write to it", "error", err)
+		return func() {}, nil
+	}
+	return unlock, nil
 }
 
 func diskOf(dir string) notify.Disk {

@@ -34,7 +34,8 @@ func runCommand(s *settings) *cobra.Command {
 		Long: `Runs until it is stopped. Once in each interval, it starts the checks and rotations that are due,
 reads what has changed, and notifies the configured receivers. While Vault is unavailable, the agent
 keeps running, shows the last known state, and reports the mount as down. If heartbeat_url_file is
-set, it calls that URL once a minute for as long as it is able to report a problem.
+set, it calls that URL once a minute for as long as it is able to report a problem. It refuses to
+start while another agent runs with the same state_dir.
 
 Its HTTP server has the status page at /, Prometheus metrics at /metrics, all data as JSON at
 /api/v1/report, and the probes /-/healthy and /-/ready. The page, the report and the reload need a
@@ -71,6 +72,13 @@ func (s *settings) run(ctx context.Context) error {
 
 	limitGarbage()
 	log := s.logger(loaded)
+
+	// An agent without receivers needs the lock too, because it would delete what the other has recorded for its receivers.
+	unlock, err := lockStateDir(ctx, loaded.StateDir, log)
+	if err != nil {
+		return err
+	}
+	defer unlock()
 
 	// The notifier reads from the daemon, and the daemon passes each reloaded configuration to the notifier.
 	var notifying *notifyingAgent
