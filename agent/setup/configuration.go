@@ -2,6 +2,7 @@ package setup
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"hash/crc32"
 	"io/fs"
@@ -147,5 +148,5 @@ func (r *run) chooseListen(ctx context.Context) (string, error) {
 			return address, listener.Close()
 		}
 	}
-	return "", fmt.Errorf("the status page gets no port from %d to %d on 127.0.0.1: allow this user to listen there", firstOtherPort, firstOtherPort+otherPorts-1)
+	return "", errors.New("no port on 127.0.0.1 is free for the status page: allow this user to listen there")
 }

@@ -140,7 +140,7 @@ func readPlugin(ctx context.Context, file, directory string) (*plugin, error) {
 		return nil, err
 	}
 
-	said, err := exec.CommandContext(ctx, file, "-version").Output() //nolint:gosec // the person names the program
+	said, err := exec.CommandContext(ctx, file, "-version").Output()
 	if err != nil {
 		return nil, fmt.Errorf("the plugin does not run (%w): %s", err, advice)
 	}
@@ -180,7 +180,7 @@ func (r *run) copyPlugin(ctx context.Context, p *plugin) error {
 
 	// The plugin copies itself, which never leaves half a file at the target.
 	return r.change("copy it", "copied", func() error {
-		if said, err := exec.CommandContext(ctx, p.file, "-copy-to", directory).CombinedOutput(); err != nil { //nolint:gosec // as in readPlugin
+		if said, err := exec.CommandContext(ctx, p.file, "-copy-to", directory).CombinedOutput(); err != nil { //nolint:gosec // the person names the program
 			return fmt.Errorf("copy the plugin (%w): %s", err, strings.TrimSpace(string(said)))
 		}
 		return nil

@@ -17,9 +17,10 @@ import (
 func TestAllowedHosts(t *testing.T) {
 	t.Parallel()
 	const all, pod = "*.oraclecloud.com", "https://new.oraclecloud.com:8443"
+	const several = "https://b.oraclecloud.com https://a.oraclecloud.com https://b.oraclecloud.com:1"
 	for name, c := range map[string]struct{ allowed, inUse, want string }{
 		"the default is replaced":   {all, "", "new.oraclecloud.com"},
-		"hosts in use stay":         {all, "https://b.oraclecloud.com https://a.oraclecloud.com https://b.oraclecloud.com:1", "a.oraclecloud.com b.oraclecloud.com new.oraclecloud.com"},
+		"hosts in use stay":         {all, several, "a.oraclecloud.com b.oraclecloud.com new.oraclecloud.com"},
 		"the pod is in use":         {all, "https://new.oraclecloud.com", "new.oraclecloud.com"},
 		"a host that was cut off":   {all, "https://old.example.com", "new.oraclecloud.com"},
 		"another list is extended":  {"z.example.com a.example.com", "", "z.example.com a.example.com new.oraclecloud.com"},

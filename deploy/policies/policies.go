@@ -36,7 +36,9 @@ func All() []Policy {
 }
 
 // NeedsIntegration reports whether the policy gives access to one integration.
-func (p Policy) NeedsIntegration() bool { return strings.Contains(p.text(), "/"+shippedIntegration+`"`) }
+func (p Policy) NeedsIntegration() bool {
+	return strings.Contains(p.text(), "/"+shippedIntegration+`"`)
+}
 
 // ForMounts returns the text of the policy, with its paths once for each mount.
 func (p Policy) ForMounts(mounts ...string) string {
