@@ -148,7 +148,7 @@ vault-check: ## Check the module tools/vault, and build Vault from it, as the te
 
 .PHONY: shell-check
 shell-check: ## Check the shell scripts, if shellcheck is installed
-	if command -v shellcheck >/dev/null; then shellcheck scripts/*.sh deploy/copies/*.sh docs/examples/practice/*.sh .ci/run; else echo "shellcheck is not installed: skipped"; fi
+	if command -v shellcheck >/dev/null; then shellcheck scripts/*.sh deploy/copies/*.sh deploy/systemd/*.sh docs/examples/practice/*.sh .ci/run; else echo "shellcheck is not installed: skipped"; fi
 
 .PHONY: docs
 docs: ## Write the API reference, docs/openapi.json and docs/codes.md from the code

@@ -2,7 +2,6 @@ package deploy_test
 
 import (
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -14,7 +13,7 @@ type unit map[string][]string
 func readUnit(t *testing.T, name string) unit {
 	t.Helper()
 	section, found := "", unit{}
-	for line := range strings.Lines(read(t, "systemd/"+name)) {
+	for line := range strings.Lines(strings.ReplaceAll(read(t, "systemd/"+name), "%N", strings.TrimSuffix(name, ".service"))) {
 		line = strings.TrimSpace(line)
 		key, value, isSetting := strings.Cut(line, "=")
 		switch {
@@ -38,51 +37,6 @@ func read(t *testing.T, file string) string {
 		t.Fatal(err)
 	}
 	return string(text)
-}
-
-const (
-	deployPage      = "README.md"
-	receiversDropIn = "/etc/systemd/system/oracle-financials-agent.service.d/receivers.conf"
-	heartbeatDropIn = "/etc/systemd/system/oracle-financials-agent.service.d/heartbeat.conf"
-)
-
-// hereDocument returns the text that the commands of the README write to a file.
-func hereDocument(t *testing.T, file string) string {
-	t.Helper()
-	found := regexp.MustCompile(`(?s)cat >>? `+regexp.QuoteMeta(file)+` <<'END'\n(.*?)END\n`).FindAllStringSubmatch(read(t, deployPage), -1)
-	var text strings.Builder
-	for _, part := range found {
-		text.WriteString(part[1])
-	}
-	if text.Len() == 0 {
-		t.Fatalf("the README does not write %s", file)
-	}
-	return text.String()
-}
-
-// The service can read only the credentials that systemd passes to it. So the unit or the README's drop-in must load each secret
-// of the README's configuration, from a file that the README creates.
-func TestServiceLoadsEveryConfiguredSecret(t *testing.T) {
-	loaded := map[string]bool{}
-	for _, text := range []string{read(t, "systemd/oracle-financials-agent.service"), hereDocument(t, receiversDropIn), hereDocument(t, heartbeatDropIn)} {
-		for _, credential := range regexp.MustCompile(`(?m)^LoadCredential=([^:\n]+):(\S+)$`).FindAllStringSubmatch(text, -1) {
-			loaded["/run/credentials/oracle-financials-agent.service/"+credential[1]] = true
-			if !strings.Contains(read(t, deployPage), "> "+credential[2]) {
-				t.Errorf("the README does not make %s", credential[2])
-			}
-		}
-	}
-
-	settings := hereDocument(t, "/etc/oracle-financials-agent/agent.yaml") + hereDocument(t, heartbeatDropIn)
-	named := regexp.MustCompile(`(?m)(?:_file: |_FILE=)(\S+)$`).FindAllStringSubmatch(settings, -1)
-	if len(named) < 4 {
-		t.Errorf("only %d secrets are named", len(named))
-	}
-	for _, secret := range named {
-		if !loaded[secret[1]] {
-			t.Errorf("the configuration names %s, and nothing puts it there", secret[1])
-		}
-	}
 }
 
 // Monitoring and the login to Vault depend on these settings.

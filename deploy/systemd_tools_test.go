@@ -35,15 +35,6 @@ func analyze(t *testing.T, args ...string) {
 			t.Fatal(err)
 		}
 
-		if name == "oracle-financials-agent.service" {
-			if err := os.Mkdir(unit+".d", 0o755); err != nil {
-				t.Fatal(err)
-			}
-			if err := os.WriteFile(filepath.Join(unit+".d", "receivers.conf"), []byte(hereDocument(t, receiversDropIn)), 0o644); err != nil {
-				t.Fatal(err)
-			}
-		}
-
 		if args[0] == "verify" || strings.HasSuffix(name, ".service") {
 			units = append(units, unit)
 		}

@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"syscall"
 	"testing"
@@ -134,6 +135,7 @@ func wantReadmeMail(t *testing.T, output string) {
 	}
 	_, mail, _ := strings.Cut(string(readme), "```email\n")
 	mail, _, _ = strings.Cut(mail, "```")
+	output = regexp.MustCompile(`localhost:[0-9]+`).ReplaceAllString(output, "localhost:8443") // the pod takes another port if that is in use
 	if mail == "" || !strings.Contains(spaced(output), spaced(mail)) {
 		t.Errorf("the demo does not print the README's mail:\n%s", mail)
 	}

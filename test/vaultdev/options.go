@@ -23,6 +23,8 @@ type Options struct {
 	LogLevel string
 	// Env is added to the environment of Vault and so of its plugins, as key=value.
 	Env []string
+	// TLS makes the API of StartRaft and StartFile use HTTPS.
+	TLS bool
 }
 
 // layout holds the paths of one server's files.

@@ -51,6 +51,12 @@ const (
 
 // launchRaftNode starts a node and waits until it answers. The node is still sealed.
 func launchRaftNode(ctx context.Context, s *Server, opts Options, node raftNode) error {
+	if opts.TLS {
+		if err := s.prepareTLS(); err != nil {
+			return err
+		}
+	}
+
 	config, err := s.layout.writeConfig(raftConfig(s.layout, opts, node))
 	if err != nil {
 		return err
@@ -93,13 +99,19 @@ func raftConfig(l layout, opts Options, node raftNode) map[string]any {
 	config["api_addr"] = "http://" + node.api
 	config["cluster_addr"] = "https://" + node.advertised
 
-	config["listener"] = map[string]any{"tcp": map[string]any{
+	listener := map[string]any{
 		"address":         node.api,
 		"cluster_address": node.cluster,
-		"tls_disable":     true,
+		"tls_disable":     !opts.TLS,
 		// Describe needs the goroutines of standbys, and of nodes that hang and cannot check a token.
 		"profiling": map[string]any{"unauthenticated_pprof_access": true},
-	}}
+	}
+	if opts.TLS {
+		config["api_addr"] = "https://" + node.api
+		listener["tls_cert_file"] = l.certificatePath()
+		listener["tls_key_file"] = l.keyPath()
+	}
+	config["listener"] = map[string]any{"tcp": listener}
 
 	if node.fileStorage {
 		config["storage"] = map[string]any{"file": map[string]any{"path": l.dataDir}}

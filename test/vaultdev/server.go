@@ -179,6 +179,10 @@ func (s *Server) reserve(n int) (addresses []string, err error) {
 // connect builds the root client for an address.
 func (s *Server) connect(hostPort string) error {
 	s.address = "http://" + hostPort
+	if s.transport.TLSClientConfig != nil {
+		s.address = "https://" + hostPort
+	}
+
 	client, err := newClient(s.address, "", s.transport)
 	if err != nil {
 		return err

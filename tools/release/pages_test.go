@@ -69,7 +69,7 @@ func wantNoMake(t *testing.T, files map[string]string, folder string) {
 		}
 	}
 
-	for _, link := range []string{"(docs/install.md)", "(docs/install.md#practise-without-a-pod)"} {
+	for _, link := range []string{"(docs/setup.md)", "(docs/tutorial.md)"} {
 		if first, _, _ := strings.Cut(files[folder+"/README.md"], "\n## "); !strings.Contains(first, link) {
 			t.Errorf("README.md does not begin with a link to %s", link)
 		}

@@ -3,9 +3,9 @@
 # To try it, run these commands in the top folder of the package or the source. They write ~/gl-prod/credential.json. Skip the first
 # if that policy exists, because it would overwrite your changes, and the second if AppRole is enabled.
 #
-#     vault policy write oracle-financials-application deploy/policies/application.hcl
+#     oracle-financials-agent policy application gl-prod | vault policy write gl-prod-application -
 #     vault auth enable approle
-#     vault write auth/approle/role/gl-application token_policies=oracle-financials-application token_period=1h
+#     vault write auth/approle/role/gl-application token_policies=gl-prod-application token_period=1h
 #     mkdir -p ~/gl-prod && cp docs/examples/vault-agent/gl-prod.ctmpl ~/gl-prod/
 #     sed "s#/etc/vault-agent.d#$HOME/gl-prod#; s#/run/gl-prod#$HOME/gl-prod#" docs/examples/vault-agent/agent.hcl > ~/gl-prod/agent.hcl
 #     (umask 077 && vault read -field=role_id auth/approle/role/gl-application/role-id > ~/gl-prod/role-id)

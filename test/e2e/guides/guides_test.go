@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -24,6 +25,8 @@ const (
 	setupPage   = "docs/setup.md"
 	tokensPage  = "docs/move-off-passwords.md"
 )
+
+const pluginName = "vault-plugin-secrets-oracle-financials"
 
 // The guides name signers and directories after the pod's host.
 const (
@@ -64,12 +67,36 @@ func (r *reader) install() {
 	r.run(installer, "vault write oracle-financials/config password_end_date=")
 }
 
-// setUp installs the plugin, stores gl-prod, writes the Vault policies and connects both directories. It starts no agent.
+// setUp runs setup for gl-prod with a mail server of its own, and then finishSetUp. It starts no agent.
 func (r *reader) setUp() {
-	r.install()
-	shortWay, production := cut(r.t, readSteps(r.t, setupPage, installer), "Hand out Vault policies")
-	r.follow(shortWay[:1])
-	r.follow(production)
+	relay, _, _ := startMailServer(r.t, "")
+	r.runSetup(relay, "--smtp-tls none")
+	r.finishSetUp()
+}
+
+// runSetup runs the setup page's first command with further flags, and with flags in place of the prompts.
+func (r *reader) runSetup(relay, flags string) (output string) {
+	_, command, _ := strings.Cut(section(r.t, readSteps(r.t, setupPage, installer), "Three commands")[0].commands, "\n") // the first line unpacks
+	command = strings.NewReplacer(podHost, r.oracle.URL(), "relay.example.com:25", relay).Replace(strings.TrimSpace(command))
+	output = r.run(installer, command+" --password-file password.txt --password-set-time today --ca-cert ca.pem --plugin bin/"+pluginName+" "+flags)
+	r.run(installer, "vault write oracle-financials/config password_end_date=")
+	return output
+}
+
+// handOutPolicies writes the Vault policies of the setup page, and the other shipped ones under the names that token expects.
+func (r *reader) handOutPolicies() {
+	r.follow(section(r.t, readSteps(r.t, setupPage, installer), "Hand out Vault policies"))
+	for _, policy := range []string{"application gl-prod", "application-token gl-prod", "proxy gl-prod", "import secret/oracle"} {
+		role, _, _ := strings.Cut(policy, " ")
+		r.run(installer, "oracle-financials-agent policy "+policy+" | vault policy write oracle-financials-"+role+" -")
+	}
+}
+
+// finishSetUp writes the Vault policies, follows the rest of the setup page, and connects both directories.
+func (r *reader) finishSetUp() {
+	r.handOutPolicies()
+	_, rest := cut(r.t, readSteps(r.t, setupPage, installer), "With a connector's guide")
+	r.follow(rest)
 	r.follow(r.steps("docs/directories.md"))
 
 	r.run("operator", "oracle-financials-agent check gl-prod")

@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 
 	"vault-plugin-secrets-oracle-financials/internal/ports"
@@ -19,19 +20,18 @@ import (
 func TestTutorialFromPackage(t *testing.T) {
 	t.Parallel()
 	home := t.TempDir()
-	makePackage(t, blocksUnder(t, filepath.Join(root, installPage), "Build a package")[0], home)
+	putPackage(t, home)
 	env := append(ownVault(), "HOME="+home, "PATH="+standardPrograms(t), anyPagePort)
 	first := newTerminal(t, home, env)
 	for _, commands := range blocksUnder(t, filepath.Join(root, installPage), "Unpack a package") {
 		first.enter(commands)
 	}
-	unpacked := strings.TrimSpace(first.enter(block{text: "pwd"}))
-	page := filepath.Join(unpacked, installPage)
-	second := newTerminal(t, unpacked, env)
+	page := filepath.Join(home, installPage)
+	second := newTerminal(t, home, env)
 	inbox := startPractice(first, second, page)
 	second.enter(blocksUnder(t, page, "Register the plugin")[0])
 
-	podTest := blocksUnder(t, filepath.Join(unpacked, "docs/pod-test.md"), "Run it")[0]
+	podTest := blocksUnder(t, filepath.Join(home, "docs/pod-test.md"), "Run it")[0]
 	podTest.text = strings.NewReplacer(
 		"https://abcd-test.fa.us2.oraclecloud.com", `"$POD_URL" --ca-cert "$CA"`, "API_USER", "TEST_USER --password-file password.txt",
 	).Replace(podTest.text)
@@ -45,10 +45,9 @@ func TestTutorialFromPackage(t *testing.T) {
 		t.Errorf("the pod test's report lacks the engine's own check, or the plugin's version %s", version)
 	}
 
-	second.followTutorial(parseBlocks(textFrom(t, filepath.Join(unpacked, tutorialPage), "2. Allow the hosts")), inbox)
+	second.followTutorial(parseBlocks(textFrom(t, filepath.Join(home, tutorialPage), "2. Allow the hosts")), inbox)
 
-	policies := blocksUnder(t, filepath.Join(unpacked, "docs/setup.md"), "Hand out Vault policies")[0]
-	second.enter(block{text: "cd ..\n" + policies.text + "cd practice"})
+	second.enter(blocksUnder(t, filepath.Join(home, setupPage), "Hand out Vault policies")[0])
 	for _, commands := range blocksUnder(t, page, "Uninstall") {
 		second.enter(commands)
 	}
@@ -61,6 +60,31 @@ func TestTutorialFromPackage(t *testing.T) {
 // ownVault returns variables that a reader has for another Vault. Each of them would disturb the commands of the tutorial.
 func ownVault() []string {
 	return []string{"VAULT_NAMESPACE=finance", "VAULT_CACERT=own-ca.pem", "VAULT_FORMAT=yaml", "VAULT_WRAP_TTL=5m"}
+}
+
+// builtPackage holds the package, which is built only once.
+var builtPackage struct {
+	sync.Once
+	name    string
+	content []byte
+}
+
+// putPackage puts the package into dir.
+func putPackage(t *testing.T, dir string) {
+	t.Helper()
+	builtPackage.Do(func() {
+		built := t.TempDir()
+		makePackage(t, blocksUnder(t, filepath.Join(root, installPage), "Build a package")[0], built)
+		files, err := os.ReadDir(built)
+		e2etest.MustDo(t, err)
+		builtPackage.name = files[0].Name()
+		builtPackage.content = e2etest.ReadAll(t, filepath.Join(built, builtPackage.name))
+	})
+
+	if builtPackage.content == nil {
+		t.Fatal("another test has failed to build the package")
+	}
+	e2etest.MustDo(t, os.WriteFile(filepath.Join(dir, builtPackage.name), builtPackage.content, 0o600))
 }
 
 // makePackage runs the commands in a copy of the working tree, moves the one file that they build to dir, and deletes the copy.

@@ -9,7 +9,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -19,21 +18,40 @@ import (
 	"vault-plugin-secrets-oracle-financials/test/vaultdev"
 )
 
-// privateAuthorities lets the services trust the simulated pod and the test's mail server.
-const privateAuthorities = `
-install -D -m 0644 -t /etc/oracle-financials-agent ca.pem smtp-ca.pem
-echo SSL_CERT_FILE=/etc/oracle-financials-agent/smtp-ca.pem > /etc/oracle-financials-agent/environment
+// installation runs the agent by hand until it has announced the locked ap-prod, and then installs it and the agent of a second mount. The
+// script refuses while that agent runs, and fails until the service trusts the test's mail server.
+const installation = `
+export SSL_CERT_FILE=/work/smtp-ca.pem
+refused() { if "$@"; then exit 1; fi; }
+oracle-financials-agent run --config agent.yaml &
+timeout 60 sh -c 'until curl --silent --fail MONITOR/mailed; do sleep 1; done'
+refused INSTALL
+test ! -e /etc/oracle-financials-agent
+sleep 2; kill $!; wait $!
+refused INSTALL
+install -m 0644 ca.pem smtp-ca.pem /etc/oracle-financials-agent
+echo SSL_CERT_FILE=/etc/oracle-financials-agent/smtp-ca.pem | tee /etc/oracle-financials-agent/environment > agent-erp-test.d/environment
+INSTALL
+first=` + invocation + `
+deploy/systemd/install.sh agent-erp-test.yaml
+test "$first" = ` + invocation + `
+sed -i s/oracle-admins@/others@/ agent.yaml
+refused INSTALL
+test -z "$(find /etc/oracle-financials-* -type f -perm /077 ! -name '*.yaml' ! -name '*.pem' ! -name environment)"
 `
 
 // invocation expands to an ID that changes with each start of the agent's service.
 const invocation = `"$(systemctl show --value --property InvocationID oracle-financials-agent)"`
 
-// daemonChecks runs after the service is installed. It waits for the heartbeat, and for the service's own mail about the locked ap-prod.
+// daemonChecks runs after the service is installed. It waits for the heartbeat, and for the service's own mail about the end of ap-prod's
+// problem, of which only the state of the agent by hand can tell it.
 const daemonChecks = `
 oracle-financials-agent validate --config /etc/oracle-financials-agent/agent.yaml
 timeout 60 sh -c 'until journalctl _SYSTEMD_INVOCATION_ID=` + invocation + ` | grep "the heartbeat was accepted"; do sleep 1; done'
-timeout 60 sh -c 'until curl --silent --fail MONITOR/mailed; do sleep 1; done'
+systemctl stop oracle-financials-agent
 vault delete oracle-financials/integrations/ap-prod
+systemctl start oracle-financials-agent
+timeout 90 sh -c 'until curl --silent --fail MONITOR/deleted; do sleep 1; done'
 `
 
 // serviceChecks runs between the installation and the removal. Its slow request lasts longer than the agent's other
@@ -61,6 +79,12 @@ echo DAYS=0 >> /etc/oracle-financials-agent/copies-gl-prod-environment
 systemctl start oracle-financials-copies@gl-prod.service
 `
 
+const secondAgentChecks = `
+test -z "$(find /etc /run/systemd/system /var/lib -name '*erp-test*')"
+oracle-financials-agent status --config /etc/oracle-financials-agent/agent.yaml || test $? -lt 3
+systemctl is-active oracle-financials-agent.service
+`
+
 const removalChecks = `
 test -z "$(systemctl list-units --no-legend 'oracle-financials*')"
 test -z "$(find /etc /run/systemd/system /usr/local /var/lib -name '*oracle-financials*' ! -name 'stamp-*')"
@@ -75,13 +99,17 @@ func TestServicesUnderSystemd(t *testing.T) {
 		t.Skip("only root can start a systemd, and where there is one: the services are not tried")
 	}
 	r := newReader(t, vaultdev.StartDev)
-	r.setUp()
+	smtpServer, smtpCA, inbox := startMailServer(t, r.password)
+	r.exports += "export SSL_CERT_FILE=" + smtpCA + "\n"
+	const smtpLogin = "--smtp-user vault@example.com --smtp-password-file password.txt"
+	r.runSetup(smtpServer, smtpLogin)
+	r.runSetup(smtpServer, smtpLogin+" --mount erp-test --user INT_AR")
+	r.finishSetUp()
 	r.storeWithFusion()
 	r.follow(section(t, r.steps("docs/rotation.md"), "Pairs"))
 	e2etest.MustDo(t, r.oracle.Pod().Lock("INT_AP"))
 	r.as("operator").Write("check/ap-prod", e2etest.Fields{"force": true}).Has(e2etest.Fields{"state": "rejected"})
 
-	smtpServer, smtpCA, inbox := startMailServer(t, r.password)
 	var heartbeats atomic.Int64
 	var copied atomic.Pointer[map[string]string]
 	monitor := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
@@ -92,20 +120,25 @@ func TestServicesUnderSystemd(t *testing.T) {
 			var login map[string]string
 			_ = json.NewDecoder(request.Body).Decode(&login) // an empty login fails the test below
 			copied.Store(&login)
-		case !strings.Contains(strings.Join(inbox(), ""), "Subject: [critical] ap-prod"):
+		case request.URL.Path == "/deleted" && !strings.Contains(strings.Join(inbox(), ""), "Subject: [deleted] ap-prod"),
+			!strings.Contains(strings.Join(inbox(), ""), "Subject: [critical] ap-prod"):
 			w.WriteHeader(http.StatusNotFound)
 		}
 	}))
 	defer monitor.Close()
 
 	work := t.TempDir()
-	r.run(anonymous, "mkdir "+work+"/bin && cp -L bin/vault "+work+"/bin/ && cp -rL deploy ca.pem "+smtpCA+" "+work)
+	r.run(anonymous, "mkdir "+work+"/bin && cp -L bin/vault "+work+"/bin/ && cp -rL deploy agent* ca.pem "+smtpCA+" "+work)
 	// Build the agent as it is released, even under -race.
 	_, err := vaultdev.Program{Name: vaultdev.AgentProgram}.Build(t.Context(), work+"/bin")
 	e2etest.MustDo(t, err)
-	runUnderSystemd(t, work, r.servicesScript(smtpServer, monitor.URL))
+	runUnderSystemd(t, work, r.servicesScript(monitor.URL))
 
-	r.wantIn(strings.Join(inbox(), ""), "Subject: [test]")
+	for subject, want := range map[string]int{"[test]": 4, "[critical] ap-prod": 1} { // setup and the script each test both agents
+		if got := strings.Count(strings.Join(inbox(), ""), "Subject: "+subject); got != want {
+			t.Errorf("got %d mails %s, want %d", got, subject, want)
+		}
+	}
 	if heartbeats.Load() == 0 {
 		t.Error("the monitor got no heartbeat")
 	}
@@ -132,31 +165,27 @@ func runUnderSystemd(t *testing.T, work, script string) {
 }
 
 // servicesScript returns the steps of deploy/README.md for systemd, with this test's addresses and its answers to the prompts.
-func (r *reader) servicesScript(smtpServer, monitor string) string {
+func (r *reader) servicesScript(monitor string) string {
 	steps := r.steps(deployPage)
-	daemon, _ := cut(r.t, steps, "Without systemd")
+	install := section(r.t, steps, "Install the service")
+	if n := countCommands(joinCommands(install)); n > 6 {
+		r.t.Errorf("the service takes %d commands, want at most 6", n)
+	}
 
 	var script strings.Builder
 	script.WriteString("trap 'test -e /work/well || journalctl --lines 40' EXIT\n" +
 		"cd /work; cp bin/vault /usr/local/bin\n" +
 		"sed -i s,https://service.example.com,MONITOR, deploy/copies/update-example.sh\n" +
-		"export HOME=/root PATH=$PATH:/work/bin VAULT_ADDR=" + r.vault.Address() + " VAULT_TOKEN=" + r.token(installer) + privateAuthorities)
-	for _, s := range daemon {
-		answer := r.password
-		if s.heading == "Set up the heartbeat" {
-			answer = monitor + "/heartbeat"
-		}
-		script.WriteString("{\n" + s.commands + "} <<< '" + answer + "'\n")
-	}
-	// A reader who corrects a mistake pastes a block again, and not those that follow it.
-	for _, s := range slices.Backward(daemon) {
-		if strings.HasPrefix(s.commands, "cat >") {
-			script.WriteString(`before=` + invocation + "\n" + s.commands + `test "$before" != ` + invocation + "\n")
-		}
-	}
+		"sed -i 's/^listen: .*/listen: 127.0.0.1:9720/' agent.yaml; sed -i 's/^listen: .*/listen: none/' agent-erp-test.yaml\n" +
+		"export HOME=/root PATH=$PATH:/work/bin VAULT_ADDR=" + r.vault.Address() + " VAULT_TOKEN=" + r.token(installer))
+	script.WriteString(strings.ReplaceAll(installation, "INSTALL", strings.TrimSpace(joinCommands(install))))
+	script.WriteString("{\n" + joinCommands(section(r.t, steps, "Set up the heartbeat")) + "} <<< '" + monitor + "/heartbeat'\n")
 	script.WriteString(daemonChecks)
 	script.WriteString(joinCommands(section(r.t, steps, "More systemd units")) + serviceChecks)
-	script.WriteString(joinCommands(section(r.t, steps, "Change, upgrade, uninstall")) + removalChecks)
+
+	// The upgrade and the removal of the second agent come before that of everything.
+	last := section(r.t, steps, "Change, upgrade, uninstall")
+	script.WriteString(joinCommands(last[:len(last)-1]) + secondAgentChecks + last[len(last)-1].commands + removalChecks)
 
 	addresses := make([]string, 2)
 	for i := range addresses {
@@ -166,8 +195,7 @@ func (r *reader) servicesScript(smtpServer, monitor string) string {
 		addresses[i] = port.Address()
 	}
 	return strings.NewReplacer(
-		"https://vault.example.com:8200", r.vault.Address(), "smtp.example.com:587", smtpServer, "MONITOR", monitor,
-		"mounts: [oracle-financials]", "mounts: [oracle-financials]\nlisten: "+addresses[0], "127.0.0.1:9720", addresses[0],
+		"https://vault.example.com:8200", r.vault.Address(), "MONITOR", monitor, "127.0.0.1:9720", addresses[0],
 		"listen: 127.0.0.1:9721", "listen: "+addresses[1]+"\n    server_ca_cert: /etc/oracle-financials-agent/ca.pem", "PROXY", addresses[1],
 	).Replace(script.String())
 }

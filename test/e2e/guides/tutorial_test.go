@@ -16,7 +16,7 @@ import (
 const (
 	tutorialPage = "docs/tutorial.md"
 	// maxCommands is how many commands a reader may need to get the mail with lockoutSubject.
-	maxCommands    = 15
+	maxCommands    = 12
 	lockoutSubject = "Subject: [critical] gl-test: locked"
 	// anyPagePort keeps the agent's status page off its default port, which parallel tests would share.
 	anyPagePort = "ORACLE_FINANCIALS_AGENT_LISTEN=127.0.0.1:0"
@@ -76,25 +76,7 @@ func countCommands(text string) int {
 	return len(regexp.MustCompile(`\n|&&|\||;`).FindAllString(text, -1))
 }
 
-// readmeCommands returns the README's commands for make dev. The block before them would run the tests, so it is only compared. It must
-// have no comments, which an interactive zsh passes to make as arguments.
-func readmeCommands(t *testing.T) block {
-	t.Helper()
-	blocks := readBlocks(t, "README.md")
-	if blocks[0].text != "make demo\nmake test\n" {
-		t.Fatalf("the README begins with %q", blocks[0].text)
-	}
-
-	var commands block
-	for _, b := range blocks[1:] {
-		if b.kind == "sh" {
-			commands.text += b.text
-		}
-	}
-	return commands
-}
-
-// TestTutorialOnMakeDev enters the commands of the README and then those of the tutorial, as they stand.
+// TestTutorialOnMakeDev enters the commands of the tutorial as they stand.
 func TestTutorialOnMakeDev(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -106,17 +88,7 @@ func TestTutorialOnMakeDev(t *testing.T) {
 	greeting, inbox := startDev(t, dir)
 	wantShown(t, blocks[1], greeting)
 
-	term := newTerminal(t, dir, env)
-	readme := readmeCommands(t)
-	output := term.enter(readme)
-	if password := term.enter(block{text: "cat password.txt"}); !strings.Contains(output, password) {
-		t.Error("the commands of the README do not read the password")
-	}
-	if strings.Contains(output, "WARNING") {
-		t.Error("the commands of the README print a warning")
-	}
-
-	commands := countCommands(blocks[0].text+readme.text) + newTerminal(t, dir, env).followTutorial(blocks[2:], inbox)
+	commands := countCommands(blocks[0].text) + newTerminal(t, dir, env).followTutorial(blocks[2:], inbox)
 	if commands > maxCommands {
 		t.Errorf("the lockout mail took %d commands, want at most %d", commands, maxCommands)
 	}

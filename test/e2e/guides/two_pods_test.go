@@ -25,7 +25,7 @@ func TestGuidesForTwoPods(t *testing.T) {
 	c := newCompany(t)
 	c.install()
 	handOutPolicies := section(t, readSteps(t, setupPage, installer), "Hand out Vault policies")
-	c.follow(handOutPolicies)
+	c.handOutPolicies()
 	c.adaptPolicies()
 
 	c.forEachPod(c.storeUsers)
@@ -56,9 +56,9 @@ func TestGuidesForTwoPods(t *testing.T) {
 	}
 }
 
-// storeUsers stores gl by the short way, and a user whose program keeps a copy of the password.
+// storeUsers stores gl with the vault commands of the setup page, and a user whose program keeps a copy of the password.
 func (c *company) storeUsers() {
-	c.followSafely(section(c.t, readSteps(c.t, setupPage, installer), "The short way")[0])
+	c.followSafely(section(c.t, readSteps(c.t, setupPage, installer), "The same with `vault` commands")[0])
 	c.startProgram("gl", c.readsPassword)
 
 	c.store("copy", "INT_COPY", "auto_rotate=false")
