@@ -172,7 +172,10 @@ func (r *run) writeIntegration(ctx context.Context, name string) (err error) {
 var inFlags = strings.NewReplacer(
 	" "+usererror.SkipLoginHint, "",
 	"add ca_cert=@FILE", "add --ca-cert FILE",
-	"check server_url", "check --pod",
+	"server_url=", "server_url=", // in a command to copy
+	"server_url", "--pod",
+	"repeat the write with verify_connection", "store it with vault write and verify_connection",
+	"store it with verify_connection", "store it with vault write and verify_connection",
 	"as in modules=", "as in --modules ",
 	"send modules=GL probes=", "store it with vault write and modules=GL probes=",
 	"retry_refused=true (for the agent's import, add --retry-refused)", "--retry-refused",

@@ -143,6 +143,7 @@ func TestSetupContinuesWithCorrectedAnswer(t *testing.T) {
 	u.command += "--user INT_0 --smtp " + relay + " --smtp-tls starttls --smtp-user vault@example.com --smtp-password-file wrong.txt "
 
 	u.wantRefusal(installer, "--ca-cert ''", "add --ca-cert FILE; otherwise check --pod")
+	u.wantRefusal(installer, "--pod localhost:1", "and then --pod")
 	u.wantRefusal(installer, "", "--modules AP")
 	u.wantRefusal(installer, "--modules AP", "--smtp-password-file")
 	u.wantIn(u.run(installer, u.command+"--smtp-password-file password.txt"), "INT_0 is already stored")
