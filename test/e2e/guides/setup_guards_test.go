@@ -208,3 +208,25 @@ vault write $M/moves/m server_url=pod.$D new_server_url=moved.$D`)
 		t.Errorf("got the hosts %s, want %s", got, want)
 	}
 }
+
+func TestSetupKeepsLoginsThatExist(t *testing.T) {
+	t.Parallel()
+	u := newSetupUser(t, vaultdev.StartDev)
+	u.run(installer, u.command)
+
+	// A login that setup has not made may work only once, so it is not tried, and gets no role beside it.
+	u.run(installer, "sed s/agent.d/own/ agent.yaml > own.yaml")
+	u.wantNoChange(func() { u.wantIn(u.run(installer, u.command+"--config own.yaml"), "was not tried") })
+
+	// Its own login is tried before the next user is stored.
+	u.write("agent.d/secret-id", "revoked")
+	u.wantNoChange(func() { u.wantRefusal(installer, "--user INT_AP", "delete role-id, secret-id") })
+
+	// If only one of the two files is deleted, the other is kept, although it is wrong.
+	u.write("agent.d/role-id", "another")
+	u.run(installer, "rm agent.d/secret-id")
+	u.wantRefusal(installer, "", "cannot work")
+	u.wantIn(u.run(installer, "cat agent.d/role-id"), "another")
+
+	u.run(installer, "rm agent.d/role-id agent.d/secret-id && "+u.command)
+}
