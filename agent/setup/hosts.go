@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -40,11 +41,13 @@ func hostOf(address string) string {
 	return parsed.Hostname()
 }
 
+type mountSettings struct {
+	AllowedHosts []string `json:"allowed_hosts"`
+}
+
 // allowPod adds the pod to allowed_hosts.
 func (r *run) allowPod(ctx context.Context) (err error) {
-	settings := struct {
-		AllowedHosts []string `json:"allowed_hosts"`
-	}{[]string{oracle.DefaultHostPattern}}
+	settings := mountSettings{AllowedHosts: []string{oracle.DefaultHostPattern}}
 	var inUse []string
 	if r.may(ctx, r.Vault, r.Mount+"/config", "read") && r.mounted != nil {
 		if err := r.Engine.Read(ctx, r.Mount, "config", nil, &settings); err != nil {
@@ -64,11 +67,42 @@ func (r *run) allowPod(ctx context.Context) (err error) {
 		return nil
 	}
 
+	r.newPod = !slices.ContainsFunc(inUse, r.hasPodsHost)
 	r.may(ctx, r.Vault, r.Mount+"/config", "update")
 	return r.change("allow "+list, list, func() error {
 		r.notes, err = r.Engine.Write(ctx, r.Mount, "config", engine.Fields{"allowed_hosts": wanted}, nil)
 		return err
 	})
+}
+
+func (r *run) hasPodsHost(address string) bool {
+	return oracle.HostAllowed([]string{hostOf(r.Pod)}, address)
+}
+
+// withdrawPod removes the host that this run has allowed, after the engine has refused the user. The pod may be mistyped, and must then
+// not get other passwords. The mount is read again, because another run may have used the host or extended the list meanwhile.
+func (r *run) withdrawPod(ctx context.Context) error {
+	if err := r.readMount(ctx); err != nil {
+		return err
+	}
+	if slices.ContainsFunc(r.mounted.Statuses, func(s estate.Status) bool { return r.hasPodsHost(s.ServerURL) }) {
+		return nil
+	}
+
+	var settings mountSettings
+	if err := r.Engine.Read(ctx, r.Mount, "config", nil, &settings); err != nil {
+		return err
+	}
+	hosts := slices.DeleteFunc(settings.AllowedHosts, func(host string) bool { return host == hostOf(r.Pod) })
+	if len(hosts) == 0 {
+		hosts = []string{oracle.DefaultHostPattern}
+	}
+
+	if _, err := r.Engine.Write(ctx, r.Mount, "config", engine.Fields{"allowed_hosts": hosts}, nil); err != nil {
+		return err
+	}
+	r.notef("In case the pod is mistyped, allowed_hosts is again %s.", strings.Join(hosts, ", "))
+	return nil
 }
 
 // addressesInUse returns the addresses to which the engine sends requests, or will after a permitted move.

@@ -71,9 +71,9 @@ func (r *run) askMailPassword(ctx context.Context) (err error) {
 	return err
 }
 
-// splitAddresses splits a list at its commas.
+// splitAddresses splits a list at its commas, and at the semicolons that Outlook writes.
 func splitAddresses(list string) (addresses []string) {
-	for address := range strings.SplitSeq(list, ",") {
+	for address := range strings.SplitSeq(strings.ReplaceAll(list, ";", ","), ",") {
 		if address = strings.TrimSpace(address); address != "" {
 			addresses = append(addresses, address)
 		}
@@ -118,7 +118,10 @@ func receiverProblem(receiver config.Receiver, key string) error {
 // so that the next run asks for it.
 func (r *run) testMail(ctx context.Context) error {
 	if r.kept != nil {
-		r.sayf("not sent: %s keeps its receivers, and the flags for mail are not used", r.ConfigFile)
+		r.sayf("not sent: %s keeps its receivers", r.ConfigFile)
+		if r.SMTPServer != "" || r.From != "" || len(r.To) > 0 {
+			r.sayf("and the flags for mail are not used")
+		}
 		if len(r.kept.Receivers) == 0 {
 			return fmt.Errorf("%s has no receiver, so nobody would hear of a lock: add one as docs/receivers.md says", r.ConfigFile)
 		}
@@ -138,10 +141,20 @@ func (r *run) testMail(ctx context.Context) error {
 			return nil
 		}
 
-		err = fmt.Errorf("%w (the flags for %s are --smtp, --smtp-tls, --smtp-user and --smtp-password-file)", err, r.SMTPServer)
+		err = fmt.Errorf("%s: %s", r.SMTPServer, inMailFlags.Replace(err.Error()))
 		if !r.smtpPassword.IsZero() {
 			return errors.Join(err, os.Remove(r.file(smtpPasswordFile)))
 		}
 		return err
 	})
 }
+
+// inMailFlags makes the advice for a receiver's keys fit this command, because the file with those keys does not exist yet.
+var inMailFlags = strings.NewReplacer(
+	"set tls to ", "add --smtp-tls ",
+	"smtp_server", "--smtp",
+	"mailbox in username", "mailbox in --smtp-user",
+	"username and the content of password_file", "--smtp-user and its password, typed or in --smtp-password-file",
+	"username and password_file", "--smtp-user and --smtp-password-file",
+	"check that from ", "check that --from ",
+)

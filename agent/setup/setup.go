@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"path/filepath"
 	"strings"
 
 	"github.com/hashicorp/vault/api"
@@ -58,6 +59,7 @@ type run struct {
 
 	kept    *config.Config // the configuration that exists, or nil
 	mounted *estate.Mount  // nil while the engine is not mounted
+	newPod  bool           // the run adds the pod's host to allowed_hosts, and nothing else uses it
 	stored  bool           // an integration already has the user
 
 	rehearsal      bool
@@ -88,6 +90,9 @@ func Run(ctx context.Context, options Options, answers Answers) error {
 
 	if r.kept != nil {
 		fmt.Fprintln(r.Out, "An agent that already runs with this configuration needs no restart.")
+	}
+	if folder, err := filepath.Abs(filepath.Dir(r.Program)); err == nil && filepath.Base(r.Program) != r.Program {
+		fmt.Fprintf(r.Out, "The commands in mails need the agent on your PATH: export PATH=%s:\"$PATH\"\n", shell.Quote(folder))
 	}
 	fmt.Fprintf(r.Out, "Start watching: %s run --config %s\n", shell.Quote(r.Program), shell.Quote(r.ConfigFile))
 	return nil

@@ -80,6 +80,9 @@ func (r *run) askPassword(ctx context.Context) (err error) {
 		return nil
 	}
 
+	if r.Person != nil && r.PasswordFile == "" && r.newPod && !oracle.HostAllowed([]string{oracle.DefaultHostPattern}, r.Pod) {
+		r.Person.Say("The password will be sent to " + hostOf(r.Pod) + ", which is not below oraclecloud.com. If that is not your pod, press Ctrl-C.")
+	}
 	if r.password, err = r.askSecret(ctx, "--password-file", r.PasswordFile, "Password of "+r.User+":"); err != nil {
 		return err
 	}
@@ -152,7 +155,11 @@ func (r *run) writeIntegration(ctx context.Context, name string) (err error) {
 		Expiry *time.Time `json:"password_expiry_time"`
 	}
 	if r.notes, err = r.Engine.Write(ctx, r.Mount, "integrations/"+name, fields, &written); err != nil {
-		return errors.New(inFlags.Replace(err.Error()))
+		advised := errors.New(inFlags.Replace(err.Error()))
+		if r.newPod && engine.IsKind(err, engine.Refused) { // after any other error, the user may be stored
+			return errors.Join(advised, r.withdrawPod(ctx))
+		}
+		return advised
 	}
 
 	r.sayf("%s works, stored as %s", r.User, name)

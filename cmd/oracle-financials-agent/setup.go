@@ -34,8 +34,12 @@ Set VAULT_ADDR and log in to Vault first. docs/setup.md lists the capabilities f
 than root. On a terminal, setup asks for what the flags leave open.
 
 It overwrites nothing, and adds only what is missing. So run it again after a failure, or to add
-another user or pod. For a test environment, add --mount with a new path: the role, the files and
-the port then differ too. --config names another file to write.
+another user or pod. A stored user keeps its password and date; docs/runbook/expiry.md says how to
+change them.
+
+For a test environment, add --mount with a new path: the role, the files and the port then differ
+too. Store each user of a pod in only one mount, because mounts do not count each other's failed
+logins. --config names another file to write.
 
 The exit code is 0 if every step is done, and 3 if one is not.`
 
@@ -63,7 +67,7 @@ func setupCommand(s *settings) *cobra.Command {
 	flags.StringVar(&answers.Name, "name", "", "`NAME` of the integration in Vault (default: pod and user, such as abcd-api_user)")
 	flags.StringSliceVar(&answers.Modules, "modules", nil, "`MODULES` that the user may read, out of GL, AP, AR, FA, CM and PA (default GL)")
 	flags.StringVar(&answers.CACertFile, "ca-cert", "", "`FILE` with the pod's CA, if that is a private one; Vault's CA is in VAULT_CACERT")
-	flags.BoolVar(&answers.RetryRefused, "retry-refused", false, "try a password once more that Oracle has rejected, such as after an unlock")
+	flags.BoolVar(&answers.RetryRefused, "retry-refused", false, "try a password once more that Oracle has rejected in an earlier run of setup")
 	flags.StringVar(&answers.SMTPServer, "smtp", "", "mail server as `HOST:PORT`")
 	flags.StringVar(&answers.SMTPTLS, "smtp-tls", "", "`MODE` of its encryption: starttls, implicit or none (default starttls, and implicit on port 465)")
 	flags.StringVar(&answers.SMTPUser, "smtp-user", "", "`NAME` for a login at the mail server")

@@ -146,8 +146,34 @@ func TestSetupContinuesWithCorrectedAnswer(t *testing.T) {
 	u.wantRefusal(installer, "--pod localhost:1", "and then --pod")
 	u.wantRefusal(installer, "", "--modules AP")
 	u.wantRefusal(installer, "--modules AP", "--smtp-password-file")
+	u.wantRefusal(installer, "--smtp-tls implicit", "add --smtp-tls starttls")
 	u.wantIn(u.run(installer, u.command+"--smtp-password-file password.txt"), "INT_0 is already stored")
 	u.wantIn(u.run(anonymous, "oracle-financials-agent notify test --config agent.yaml"), "delivered")
+}
+
+// A mistyped pod does not stay in allowed_hosts, and a failure cuts off no host that is in use.
+func TestSetupWithdrawsPodThatFails(t *testing.T) {
+	t.Parallel()
+	u := newSetupUser(t, vaultdev.StartDev)
+	u.write("wrong.txt", "Wrong-12345")
+	wantHosts := func(want string) {
+		t.Helper()
+		if got := u.run(installer, "vault read -field=allowed_hosts oracle-financials/config"); got != want {
+			t.Errorf("got the hosts %s, want %s", got, want)
+		}
+	}
+
+	u.wantRefusal(installer, "--pod 127.0.0.1:1", "allowed_hosts is again")
+	wantHosts("[*.oraclecloud.com]")
+
+	u.run(installer, u.command)
+	u.wantRefusal(installer, "--pod "+atHost(u.oracle.URL(), "127.0.0.1")+" --user INT_AP --password-file wrong.txt", "Oracle rejected the login")
+	wantHosts("[localhost]")
+
+	// The run allows the host again, for which a user is stored already.
+	u.run(installer, "vault write oracle-financials/config allowed_hosts=127.0.0.1")
+	u.wantRefusal(installer, "--user INT_AR --password-file wrong.txt", "Oracle rejected the login")
+	wantHosts("[127.0.0.1 localhost]")
 }
 
 func TestSetupOverwritesNothing(t *testing.T) {

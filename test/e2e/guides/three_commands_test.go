@@ -182,14 +182,17 @@ func TestThreeCommandsFromPackage(t *testing.T) {
 	screen := n.converse(commands[1],
 		"Pod", "abcd", "Pod", strings.TrimPrefix(n.pod.URL(), "https://"), "Oracle user", "API_USER",
 		"Password of API_USER", "", "Password of API_USER", n.password, "Day", "1.12.", "Day", time.Now().UTC().AddDate(0, 0, -9).Format(time.DateOnly),
-		"Mail server", n.relay, "Sender", "vault@example.com", "Recipients", "admins", "Recipients", "admins@example.com, Erp Team <erp@example.com>",
+		"Mail server", n.relay, "Sender", "vault@example.com", "Recipients", "admins", "Recipients", "admins@example.com; a@example.com, Erp <erp@example.com>",
 		"User for the mail server", "vault@example.com", "Password of vault@", n.password)
 	if strings.Contains(screen, n.password) || !strings.HasSuffix(screen, "Start watching: "+commands[2]+"\n") {
 		t.Fatalf("the screen shows the password, or does not end with %s", commands[2])
 	}
-	if want := "expires " + time.Now().UTC().AddDate(0, 0, 81).Format(time.DateOnly) + "\n"; !strings.Contains(screen, want) {
-		t.Errorf("the screen lacks %q", want)
+	for _, want := range []string{"will be sent to localhost", "expires " + time.Now().UTC().AddDate(0, 0, 81).Format(time.DateOnly) + "\n"} {
+		if !strings.Contains(screen, want) {
+			t.Errorf("the screen lacks %q", want)
+		}
 	}
+	n.run(regexp.MustCompile(`export PATH=.*`).FindString(screen) + "\ncd / && oracle-financials-agent version")
 	awaitSubject(t, n.inbox, "[test]")
 	wantPrivate(t, n.dir, "agent.d", "agent.d/secret-id", "agent.d/smtp-password")
 	page := n.startAgent(screen)
