@@ -9,6 +9,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -70,8 +71,10 @@ func (r *run) allowPod(ctx context.Context) (err error) {
 	r.newPod = !slices.ContainsFunc(inUse, r.hasPodsHost)
 	r.may(ctx, r.Vault, r.Mount+"/config", "update")
 	return r.change("allow "+list, list, func() error {
-		r.notes, err = r.Engine.Write(ctx, r.Mount, "config", engine.Fields{"allowed_hosts": wanted}, nil)
-		return err
+		if r.notes, err = r.Engine.Write(ctx, r.Mount, "config", engine.Fields{"allowed_hosts": wanted}, nil); err != nil {
+			return err
+		}
+		return r.readMount(ctx) // the states depend on the list
 	})
 }
 
@@ -79,8 +82,20 @@ func (r *run) hasPodsHost(address string) bool {
 	return oracle.HostAllowed([]string{hostOf(r.Pod)}, address)
 }
 
-// withdrawPod removes the host that this run has allowed, after the engine has refused the user. The pod may be mistyped, and must then
-// not get other passwords. The mount is read again, because another run may have used the host or extended the list meanwhile.
+// doubtPod follows a failed write to a host that this run has allowed, and that may be mistyped. A host that rejects the login stays
+// allowed, because it is probably the pod, and other runs may be storing their users there.
+func (r *run) doubtPod(ctx context.Context, code usererror.Code) error {
+	switch code { //nolint:exhaustive // after the others, no login was sent, or the pod has accepted it
+	case usererror.LoginRefused, usererror.LoginUnanswered:
+		r.notef("If %s is not your pod, remove it from allowed_hosts, and change the password, which was sent there.", hostOf(r.Pod))
+	case usererror.Unreachable:
+		r.notef("If %s is not your pod and has sent an HTTP response, change the password, which was sent there.", hostOf(r.Pod))
+		return r.withdrawPod(ctx)
+	}
+	return nil
+}
+
+// withdrawPod removes the pod from allowed_hosts. It reads the mount again, because another run may have used the host or extended the list.
 func (r *run) withdrawPod(ctx context.Context) error {
 	if err := r.readMount(ctx); err != nil {
 		return err
@@ -101,7 +116,7 @@ func (r *run) withdrawPod(ctx context.Context) error {
 	if _, err := r.Engine.Write(ctx, r.Mount, "config", engine.Fields{"allowed_hosts": hosts}, nil); err != nil {
 		return err
 	}
-	r.notef("In case the pod is mistyped, allowed_hosts is again %s.", strings.Join(hosts, ", "))
+	r.notef("allowed_hosts is again %s.", strings.Join(hosts, ", "))
 	return nil
 }
 

@@ -156,8 +156,8 @@ func (r *run) writeIntegration(ctx context.Context, name string) (err error) {
 	}
 	if r.notes, err = r.Engine.Write(ctx, r.Mount, "integrations/"+name, fields, &written); err != nil {
 		advised := errors.New(inFlags.Replace(err.Error()))
-		if r.newPod && engine.IsKind(err, engine.Refused) { // after any other error, the user may be stored
-			return errors.Join(advised, r.withdrawPod(ctx))
+		if r.newPod {
+			return errors.Join(advised, r.doubtPod(ctx, engine.FaultOf(err).Code))
 		}
 		return advised
 	}
@@ -165,6 +165,7 @@ func (r *run) writeIntegration(ctx context.Context, name string) (err error) {
 	r.sayf("%s works, stored as %s", r.User, name)
 	if written.State != account.StateOK {
 		r.sayf("state %s", written.State)
+		r.notef("For the cause, run `%s`.", estate.AgentCommandLine("status", r.Mount, name))
 	}
 	switch {
 	case written.Expiry != nil && r.PasswordSetTime == "":

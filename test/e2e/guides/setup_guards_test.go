@@ -151,8 +151,8 @@ func TestSetupContinuesWithCorrectedAnswer(t *testing.T) {
 	u.wantIn(u.run(anonymous, "oracle-financials-agent notify test --config agent.yaml"), "delivered")
 }
 
-// A mistyped pod does not stay in allowed_hosts, and a failure cuts off no host that is in use.
-func TestSetupWithdrawsPodThatFails(t *testing.T) {
+// A host that is no pod does not stay in allowed_hosts, and a failure cuts off no host that is in use.
+func TestSetupWithdrawsUnreachablePod(t *testing.T) {
 	t.Parallel()
 	u := newSetupUser(t, vaultdev.StartDev)
 	u.write("wrong.txt", "Wrong-12345")
@@ -165,15 +165,21 @@ func TestSetupWithdrawsPodThatFails(t *testing.T) {
 
 	u.wantRefusal(installer, "--pod 127.0.0.1:1", "allowed_hosts is again")
 	wantHosts("[*.oraclecloud.com]")
-
 	u.run(installer, u.command)
-	u.wantRefusal(installer, "--pod "+atHost(u.oracle.URL(), "127.0.0.1")+" --user INT_AP --password-file wrong.txt", "Oracle rejected the login")
+	u.wantRefusal(installer, "--pod 127.0.0.1:1", "allowed_hosts is again")
 	wantHosts("[localhost]")
 
-	// The run allows the host again, for which a user is stored already.
-	u.run(installer, "vault write oracle-financials/config allowed_hosts=127.0.0.1")
-	u.wantRefusal(installer, "--user INT_AR --password-file wrong.txt", "Oracle rejected the login")
+	// Other runs for the same pod may have the right password.
+	u.wantRefusal(installer, "--pod "+atHost(u.oracle.URL(), "127.0.0.1")+" --user INT_AP --password-file wrong.txt", "If 127.0.0.1 is not your pod")
+	wantHosts("[localhost 127.0.0.1]")
+
+	// These runs allow the host again, for which a user is stored already.
+	const cutOff = "vault write oracle-financials/config allowed_hosts=127.0.0.1"
+	u.run(installer, cutOff)
+	u.wantRefusal(installer, "--pod localhost:1", "cannot be reached")
 	wantHosts("[127.0.0.1 localhost]")
+	u.run(installer, cutOff)
+	u.wantIn(u.run(installer, u.command), "state ok")
 }
 
 func TestSetupOverwritesNothing(t *testing.T) {
