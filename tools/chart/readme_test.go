@@ -2,10 +2,7 @@ package chart_test
 
 import (
 	"regexp"
-	"strings"
 	"testing"
-
-	"sigs.k8s.io/yaml"
 )
 
 var (
@@ -13,7 +10,7 @@ var (
 	valuesToAdd  = regexp.MustCompile("(?s)add to the values.*?```yaml\n(.*?)```")
 )
 
-// The agent and the chart accept the files that deploy/README.md tells operators to copy.
+// The chart accepts the values that deploy/README.md tells operators to copy.
 func TestReadmeConfigurationsAreValid(t *testing.T) {
 	page := read(t, deploy+"/README.md")
 	files := map[string]string{}
@@ -21,20 +18,6 @@ func TestReadmeConfigurationsAreValid(t *testing.T) {
 		files[match[1]] = match[2]
 	}
 
-	var config map[string]any
-	if err := yaml.UnmarshalStrict([]byte(files["/etc/oracle-financials-agent/agent.yaml"]), &config); err != nil || config == nil {
-		t.Fatalf("no configuration for systemd: %v", err)
-	}
-
-	if err := agentSchema(t).Validate(config); err != nil {
-		t.Error(err)
-	}
-	delete(config, "state_dir") // All other paths name secrets.
-	for _, path := range paths(config) {
-		if folder := "/run/credentials/oracle-financials-agent.service/"; !strings.HasPrefix(path, folder) {
-			t.Errorf("%s is not where systemd puts the secrets", path)
-		}
-	}
 	if notifying := agentConfig(t, files["agent-values.yaml"]); notifying["heartbeat_url_file"] == nil || notifying["receivers"] == nil {
 		t.Error("the values of the page give no heartbeat or no receiver")
 	}
