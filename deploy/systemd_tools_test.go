@@ -65,16 +65,16 @@ func TestSystemdRatesServicesAsHardened(t *testing.T) {
 	analyze(t, "security", "--offline=true", "--threshold=13", "--no-pager")
 }
 
-// A unit that stays enabled would start again. Each instance of the proxy must be named, because systemctl disable accepts no patterns.
+// A unit that stays enabled would start again. The page removes the links itself, because systemctl disable accepts no patterns.
 func TestReadmeCommandDisablesEveryUnit(t *testing.T) {
 	program, err := exec.LookPath("systemctl")
 	if err != nil {
 		t.Skip("systemctl is not installed")
 	}
 
-	disable := regexp.MustCompile(`(?m)^systemctl (disable .*)$`).FindStringSubmatch(read(t, "README.md"))
-	if disable == nil {
-		t.Fatal("README.md disables no unit")
+	removal := regexp.MustCompile(`(?m)^rm -r( /etc/systemd/system/\S+)+$`).FindString(read(t, "README.md"))
+	if removal == "" {
+		t.Fatal("README.md removes no unit")
 	}
 
 	root := t.TempDir()
@@ -83,23 +83,22 @@ func TestReadmeCommandDisablesEveryUnit(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	enabled := func() int {
-		links, err := filepath.Glob(filepath.Join(units, "*.wants", "*"))
-		if err != nil {
-			t.Fatal(err)
-		}
-		return len(links)
-	}
-
-	for _, arguments := range []string{
-		"enable oracle-financials-agent.service oracle-financials-sweep.timer oracle-financials-copies@gl-prod.timer " +
-			"oracle-financials-proxy@gl-prod.service oracle-financials-proxy@ap-prod.service",
-		disable[1],
+	const enable = ` --root="$PWD" enable oracle-financials-agent.service oracle-financials-sweep.timer oracle-financials-copies@gl-prod.timer ` +
+		"oracle-financials-proxy@gl-prod.service oracle-financials-proxy@ap-prod.service"
+	for _, step := range []struct {
+		command string
+		enabled int
+	}{
+		{program + enable, 5},
+		{strings.ReplaceAll(removal, " /", " ./"), 0},
 	} {
-		before := enabled()
-		output, err := exec.CommandContext(t.Context(), program, append([]string{"--root=" + root}, strings.Fields(arguments)...)...).CombinedOutput()
-		if err != nil || enabled() != 5-before {
-			t.Fatalf("systemctl %s leaves %d units enabled: %v\n%s", arguments, enabled(), err, output)
+		cmd := exec.CommandContext(t.Context(), "sh", "-c", step.command)
+		cmd.Dir = root
+		output, err := cmd.CombinedOutput()
+
+		links, _ := filepath.Glob(filepath.Join(units, "*.wants", "*")) // the pattern is valid
+		if err != nil || len(links) != step.enabled {
+			t.Fatalf("%s leaves %d units enabled, want %d: %v\n%s", step.command, len(links), step.enabled, err, output)
 		}
 	}
 }
