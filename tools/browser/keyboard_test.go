@@ -50,7 +50,7 @@ func TestEverythingIsReachableByKeyboard(t *testing.T) {
 		"index": {
 			"/?size=25", desktop,
 			[]string{
-				"ap-prod", "2 critical", "q", "state", "Show", "gl-prod", "1 warning", "See them by date", "State", "Rotation", "gl-reports",
+				"oracle-financials/ap-prod", "2 critical", "q", "state", "Show", "gl-prod", "1 warning", "See them by date", "State", "Rotation", "gl-reports",
 				"Next", "Metrics",
 			},
 		},
@@ -100,7 +100,7 @@ func TestSkipLinkSkipsHeader(t *testing.T) {
 	b := open(t, serve(t, pagetest.Mixed(t)), "/", desktop)
 	b.press(t, kb.Tab)
 	b.press(t, kb.Enter)
-	if f := b.press(t, kb.Tab); f.Words != "ap-prod" {
+	if f := b.press(t, kb.Tab); f.Words != "oracle-financials/ap-prod" {
 		t.Errorf("after it, Tab leads to %q", f.Words)
 	}
 }
