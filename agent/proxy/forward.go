@@ -78,7 +78,11 @@ func (x *exchange) forward(ctx context.Context, w http.ResponseWriter) (err erro
 		}
 	}()
 
-	reverse.ServeHTTP(w, x.request)
+	// ReverseProxy must not see the body, because it would close that while the rest of an upload is being drained.
+	// bodyAddingTransport.RoundTrip sets it.
+	bodiless := *x.request
+	bodiless.Body = nil
+	reverse.ServeHTTP(w, &bodiless)
 	brokeOff = false
 	return err
 }
@@ -154,9 +158,7 @@ func restoreURLAndStripLogin(r *httputil.ProxyRequest) {
 
 	maps.DeleteFunc(r.Out.Header, func(name string, _ []string) bool { return message.IsLoginHeader(name) })
 
-	// Package client sets the host later, and bodyAddingTransport.RoundTrip sets the body.
-	r.Out.Host = ""
-	r.Out.Body = nil
+	r.Out.Host = "" // package client sets it later
 }
 
 // roundTrip sends r to the pod and returns the response. It turns a 401 into an error. The pod rejected the integration's credential, but a
