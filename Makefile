@@ -187,7 +187,7 @@ soak-%:
 # Not part of check, because it needs the network and its result changes without a commit.
 .PHONY: vuln
 vuln: ## Look for known vulnerabilities in the programs (VULNDB=URL names a mirror of Go's database)
-	CGO_ENABLED=0 go run golang.org/x/vuln/cmd/govulncheck@v1.10.0 $(if $(VULNDB),-db '$(VULNDB)') ./cmd/... ./client
+	CGO_ENABLED=0 go run golang.org/x/vuln/cmd/govulncheck@v1.11.0 $(if $(VULNDB),-db '$(VULNDB)') ./cmd/... ./client
 
 # Each platform twice, the second time from another folder with an empty cache: about twenty minutes on two cores.
 .PHONY: release

@@ -182,7 +182,7 @@ func TestControlRefusesBadInput(t *testing.T) {
 	}{
 		"unknown field":    {"POST /users", `{"name": "X", "pasword": "Canary-7Zq!"}`, 400, `unknown field "pasword"`},
 		"wrong type":       {"POST /users", `{"name": ["Canary-7Zq!"]}`, 400, `field "name" has the wrong type`},
-		"wrong inner type": {"POST /users", `{"access": {"GL": 1}}`, 400, `field "access" has the wrong type`},
+		"wrong inner type": {"POST /users", `{"access": {"GL": 1}}`, 400, `field "access.GL" has the wrong type`},
 		"not an object":    {"POST /users", `"Canary-7Zq!"`, 400, "the body is not a JSON object"},
 		"not JSON":         {"POST /users", `{"name": Canary-7Zq!}`, 400, "the body is not valid JSON"},
 		"cut short":        {"POST /users", `{"name": "Canary-7Zq!`, 400, "the body is not valid JSON"},

@@ -22,7 +22,6 @@ missing=()
 "$ZEEP_PYTHON" -c 'import zeep' 2>/dev/null || missing+=(python3-zeep)
 [[ -f $JAXWS_JAR && -n $(command -v wsimport) ]] || missing+=(jaxws)
 command -v javac >/dev/null || missing+=(default-jdk-headless)
-command -v npm >/dev/null || missing+=(npm)
 if ((${#missing[@]} > 0)); then
     install="apt-get update && apt-get install -y --no-install-recommends ${missing[*]}"
     if [[ $EUID != 0 ]] || ! command -v apt-get >/dev/null; then
@@ -31,6 +30,7 @@ if ((${#missing[@]} > 0)); then
     fi
     DEBIAN_FRONTEND=noninteractive bash -c "$install" >&2
 fi
+command -v npm >/dev/null || { echo "error: npm is missing: install Node.js 26" >&2 && exit 1; }
 mkdir -p bin/node-soap
 cp test/e2e/consumers/testdata/soap/package{,-lock}.json bin/node-soap
 npm ci --prefix bin/node-soap --engine-strict --ignore-scripts --prefer-offline --no-audit --no-fund >&2

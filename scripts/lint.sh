@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the pinned golangci-lint (tools/lint/go.mod) with the given arguments, and downloads or builds it on first use.
+# Runs the pinned golangci-lint (tools/lint/go.mod) with the given arguments, and builds it on first use.
 #
 #   scripts/lint.sh run ./...
 #   scripts/lint.sh fmt --diff

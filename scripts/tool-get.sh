@@ -139,9 +139,9 @@ get_package() {
 
 # --- Downloaded with npm.
 
-axe_version=4.14.1
+axe_version=4.14.2
 # The package's digest in hexadecimal. npm view axe-core@VERSION dist.integrity prints it in Base64.
-axe_sha512=1477dafa598d8d065f273d6af302aa203c02e83131707b7fa648cd41bd3d6b734f8c22a0dab86ee6a6f64b8afbe804b214d36db85a2826965edfb3a0b9d546b5
+axe_sha512=3cec8388c51c06562f28bc5b753dfb91e4eb1e65cfca92f999d49b237b5e2f50f48550f85b2464cffa9267cc604bec671dfd745b671dd52b3a5733165fb71558
 
 # get_axe TARGET extracts one file from the package axe-core. It neither installs the package nor runs its code.
 get_axe() {

@@ -42,7 +42,6 @@ describe() {
     golangci-lint)
         title=golangci-lint
         built lint github.com/golangci/golangci-lint/v2 /cmd/golangci-lint ''
-        or_released golangci-lint "$(pinned_version lint github.com/golangci/golangci-lint/v2)"
         ;;
     tofu)
         title=OpenTofu variable=TOFU_BIN commands=tofu

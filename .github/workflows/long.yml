@@ -28,7 +28,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           check-latest: true # otherwise vuln would report what the newest patch has fixed
           cache-dependency-path: "**/go.sum"
       # scripts/tool.sh gets Vault's releases, Terraform, OpenTofu and Mailpit from conda-forge.
@@ -36,7 +36,11 @@ jobs:
         if: matrix.target != 'fuzz' && matrix.target != 'vuln'
         with:
           init-shell: none
-      # The scripts install packages only as root. The runner has Ansible, a JDK and Node.
+      - uses: actions/setup-node@v6
+        if: matrix.target == 'consumers'
+        with:
+          node-version: "26"
+      # The scripts install packages only as root. The runner has Ansible and a JDK.
       - name: Install the consumers' packages
         if: matrix.target == 'consumers'
         run: |

@@ -37,7 +37,7 @@ func (r *httpReceiver) address() (secret.Value, error) {
 	}
 
 	if r.format.path != "" && !strings.HasSuffix(address.Path, r.format.path) {
-		address = address.JoinPath(r.format.path)
+		address = address.JoinPath(r.format.path) //nolint:gosec // a constant of the format
 	}
 	return secret.New(address.String()), nil
 }

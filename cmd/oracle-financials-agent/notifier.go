@@ -134,7 +134,7 @@ func (a *notifyingAgent) link(mount, name string) string {
 		return base + "/"
 	}
 
-	at, err := url.JoinPath(base, "integrations", mount, name)
+	at, err := url.JoinPath(base, "integrations", mount, name) //nolint:gosec // no mount or name that the agent can read needs escaping
 	if err != nil {
 		return base + "/"
 	}

@@ -1,13 +1,13 @@
 // This is a separate module, so that its dependencies cannot change those of the released programs.
 module vault-plugin-secrets-oracle-financials/tools/release
 
-go 1.26.8
+go 1.27.0
 
 require (
 	github.com/CycloneDX/cyclonedx-go v0.12.0
 	github.com/google/go-containerregistry v0.22.1
 	github.com/google/licenseclassifier/v2 v2.0.0
-	golang.org/x/crypto/x509roots/fallback v0.0.0-20261202032733-168022f7de66
+	golang.org/x/crypto/x509roots/fallback v0.0.0-20261222204925-9fdfd382df7f
 )
 
 require (

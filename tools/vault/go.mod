@@ -1,6 +1,6 @@
 module vault-plugin-secrets-oracle-financials/tools/vault
 
-go 1.26
+go 1.27.0
 
 tool github.com/hashicorp/vault
 

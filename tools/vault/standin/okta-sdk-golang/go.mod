@@ -1,3 +1,3 @@
 module github.com/okta/okta-sdk-golang/v5
 
-go 1.26
+go 1.27.0
