@@ -257,7 +257,7 @@ func (l *log) take(t *testing.T, keys ...string) []string {
 	defer l.mu.Unlock()
 
 	lines := []string{}
-	for _, raw := range strings.Split(strings.TrimSpace(l.text.String()), "\n") {
+	for raw := range strings.SplitSeq(strings.TrimSpace(l.text.String()), "\n") {
 		if raw == "" {
 			continue
 		}

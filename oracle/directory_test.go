@@ -248,8 +248,6 @@ func TestHostIsCheckedBeforeEveryRequest(t *testing.T) {
 	}
 }
 
-func pointer[T any](value T) *T { return &value }
-
 func at(t *testing.T, text string) time.Time {
 	t.Helper()
 	instant, err := time.Parse(time.RFC3339Nano, text)

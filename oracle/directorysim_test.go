@@ -255,12 +255,12 @@ func TestUserStatusOnSimulator(t *testing.T) {
 	simple := &oracle.PasswordRules{MinLength: 8, MaxLength: 500, MinDigits: 1}
 
 	rules := oracle.PasswordAndLockRules{
-		MaxAge: pointer(90 * day), ExpiryWarningPeriod: pointer(10 * day),
-		LockAfter: pointer(5), LockDuration: pointer(time.Hour), Password: simple,
+		MaxAge: new(90 * day), ExpiryWarningPeriod: new(10 * day),
+		LockAfter: new(5), LockDuration: new(time.Hour), Password: simple,
 	}
 	healthy := oracle.UserStatus{
 		Found: oracle.Yes, Active: oracle.Yes, Locked: oracle.No, Expired: oracle.No, MustChange: oracle.No, CannotExpire: oracle.No,
-		PasswordSetAt: began, FailedLoginCount: pointer(0), Rules: rules,
+		PasswordSetAt: began, FailedLoginCount: new(0), Rules: rules,
 	}
 	domain := func(change func(*oracle.UserStatus)) oracle.UserStatus {
 		view := healthy
@@ -304,7 +304,7 @@ func TestUserStatusOnSimulator(t *testing.T) {
 				t.Helper()
 				refuse(t, p, 2)
 			},
-			fusion: fusion, domain: domain(func(v *oracle.UserStatus) { v.FailedLoginCount = pointer(2) }),
+			fusion: fusion, domain: domain(func(v *oracle.UserStatus) { v.FailedLoginCount = new(2) }),
 		},
 		"locked after failed logins": {
 			setUp: func(t *testing.T, p pod) {
@@ -316,7 +316,7 @@ func TestUserStatusOnSimulator(t *testing.T) {
 				v.Locked = oracle.Yes
 				v.LockReason = oracle.LockedByPassword
 				v.LockedSince = began
-				v.FailedLoginCount = pointer(5)
+				v.FailedLoginCount = new(5)
 			}),
 		},
 		"locked, on a pod that shows it": {
@@ -395,8 +395,8 @@ func TestUserStatusOnSimulator(t *testing.T) {
 			domain: domain(func(v *oracle.UserStatus) {
 				v.CannotExpire = oracle.Yes
 				v.Rules = oracle.PasswordAndLockRules{
-					MaxAge: pointer(time.Duration(0)), ExpiryWarningPeriod: pointer(7 * day), LockAfter: pointer(3),
-					LockDuration: pointer(30 * time.Minute), Password: simple,
+					MaxAge: new(time.Duration(0)), ExpiryWarningPeriod: new(7 * day), LockAfter: new(3),
+					LockDuration: new(30 * time.Minute), Password: simple,
 				}
 			}),
 		},

@@ -43,12 +43,12 @@ func TestDomainFacts(t *testing.T) {
 			`"expired":false,"mustChange":false,"cantExpire":false,"lastSuccessfulSetDate":"2026-11-01T08:09:10.123Z"`,
 			view{
 				ID: "a1b2", Active: oracle.Yes, Locked: oracle.No, Expired: oracle.No, MustChange: oracle.No, CannotExpire: oracle.No,
-				PasswordSetAt: at(t, "2026-11-01T08:09:10.123Z"), FailedLoginCount: pointer(0),
+				PasswordSetAt: at(t, "2026-11-01T08:09:10.123Z"), FailedLoginCount: new(0),
 			},
 		},
 		"a locked user": {
 			``, `"locked":{"on":true,"reason":0,"lockDate":"2026-11-22T10:00:00+02:00"},"loginAttempts":5`, ``,
-			view{Locked: oracle.Yes, LockReason: oracle.LockedByPassword, LockedSince: at(t, "2026-11-22T08:00:00Z"), FailedLoginCount: pointer(5)},
+			view{Locked: oracle.Yes, LockReason: oracle.LockedByPassword, LockedSince: at(t, "2026-11-22T08:00:00Z"), FailedLoginCount: new(5)},
 		},
 		"a last login": {
 			``, `"lastSuccessfulLoginDate":"2026-11-21T22:23:24.5-01:00"`, ``, view{LastLogin: at(t, "2026-11-21T23:23:24.5Z")},
@@ -77,7 +77,7 @@ func TestDomainFacts(t *testing.T) {
 		"attempts in halves":           {``, `"loginAttempts":1.5`, ``, view{}},
 		"absurd attempts":              {``, `"loginAttempts":1000001`, ``, view{}},
 		"attempts that overflow":       {``, `"loginAttempts":1e400`, ``, view{}},
-		"the most attempts accepted":   {``, `"loginAttempts":1000000`, ``, view{FailedLoginCount: pointer(1_000_000)}},
+		"the most attempts accepted":   {``, `"loginAttempts":1000000`, ``, view{FailedLoginCount: new(1_000_000)}},
 		"a time without a fraction":    {``, ``, `"lastSuccessfulSetDate":"2026-11-01T08:09:10Z"`, view{PasswordSetAt: at(t, "2026-11-01T08:09:10Z")}},
 		"a time without a zone":        {``, ``, `"lastSuccessfulSetDate":"2026-11-01T08:09:10"`, view{}},
 		"a time as Fusion writes it":   {``, ``, `"lastSuccessfulSetDate":"2026-11-01 08:09:10.000"`, view{}},
@@ -137,14 +137,14 @@ func TestDomainPolicies(t *testing.T) {
 		"a policy": {
 			inForce, policy(`,"passwordExpiresAfter":120,"passwordExpireWarning":7,"maxIncorrectAttempts":5,"lockoutDuration":30,"minLength":12`),
 			oracle.PasswordAndLockRules{
-				MaxAge: pointer(120 * days), ExpiryWarningPeriod: pointer(7 * days), LockAfter: pointer(5), LockDuration: pointer(30 * time.Minute),
+				MaxAge: new(120 * days), ExpiryWarningPeriod: new(7 * days), LockAfter: new(5), LockDuration: new(30 * time.Minute),
 				Password: &oracle.PasswordRules{MinLength: 12},
 			},
 			policyID,
 		},
 		"never": {
 			inForce, policy(`,"passwordExpiresAfter":0,"passwordExpireWarning":0,"maxIncorrectAttempts":0,"lockoutDuration":0`),
-			oracle.PasswordAndLockRules{MaxAge: pointer(time.Duration(0)), ExpiryWarningPeriod: pointer(time.Duration(0)), LockAfter: pointer(0)},
+			oracle.PasswordAndLockRules{MaxAge: new(time.Duration(0)), ExpiryWarningPeriod: new(time.Duration(0)), LockAfter: new(0)},
 			policyID,
 		},
 		"of which nothing is said": {inForce, policy(``), oracle.PasswordAndLockRules{WasReadButEmpty: true}, policyID},
@@ -174,7 +174,7 @@ func TestDomainPolicies(t *testing.T) {
 		},
 		"the longest durations accepted": {
 			inForce, policy(`,"passwordExpiresAfter":36500,"lockoutDuration":52560000`),
-			oracle.PasswordAndLockRules{MaxAge: pointer(36500 * days), LockDuration: pointer(36500 * days)},
+			oracle.PasswordAndLockRules{MaxAge: new(36500 * days), LockDuration: new(36500 * days)},
 			policyID,
 		},
 		"another policy":         {inForce, okJSON(`{"id":"Other","passwordExpiresAfter":120}`), oracle.PasswordAndLockRules{}, policyID},

@@ -102,8 +102,7 @@ func transportFailure(err error, trip *attemptTrackingTransport, auth credential
 		answer.Outcome = TLSFailure
 	}
 
-	var wrapped *url.Error
-	if errors.As(err, &wrapped) {
+	if wrapped, ok := errors.AsType[*url.Error](err); ok {
 		err = wrapped.Err // omit the URL, which the operator knows
 	}
 	answer.Detail = sanitize(err.Error(), auth)

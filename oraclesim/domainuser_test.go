@@ -1,6 +1,7 @@
 package oraclesim_test
 
 import (
+	"maps"
 	"net/http"
 	"net/url"
 	"slices"
@@ -191,9 +192,7 @@ func TestDomainShowsAccountState(t *testing.T) {
 				"active": true, "on": false, "locked.expired": false, "loginAttempts": 0.0,
 				"expired": false, "mustChange": false, "lastSuccessfulSetDate": "2026-01-01T12:00:00.000Z",
 			}
-			for key, value := range test.want {
-				want[key] = value
-			}
+			maps.Copy(want, test.want)
 
 			u := domainUser(t, sim, "active", stateURN, passwordURN)
 			inState, inPassword := u[stateURN].(map[string]any), u[passwordURN].(map[string]any)
@@ -203,9 +202,7 @@ func TestDomainShowsAccountState(t *testing.T) {
 			delete(locked, "expired")
 
 			for _, object := range []map[string]any{locked, inState, inPassword} {
-				for key, value := range object {
-					got[key] = value
-				}
+				maps.Copy(got, object)
 			}
 
 			for _, key := range []string{
@@ -258,9 +255,7 @@ func TestDomainPolicy(t *testing.T) {
 				"minSpecialChars": 0.0, "disallowedChars": "",
 			}
 
-			for key, value := range test.want {
-				want[key] = value
-			}
+			maps.Copy(want, test.want)
 			if diff := cmp.Diff(want, got); diff != "" {
 				t.Errorf("policy (-want +got):\n%s", diff)
 			}

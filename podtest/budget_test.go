@@ -1,6 +1,7 @@
 package podtest
 
 import (
+	"maps"
 	"strings"
 	"testing"
 	"time"
@@ -48,9 +49,7 @@ func TestRefusedPasswordEndsRun(t *testing.T) {
 			if test.setUp != nil {
 				must(t, test.setUp(p.sim.Pod()))
 			}
-			for name, value := range test.env {
-				p.env[name] = value
-			}
+			maps.Copy(p.env, test.env)
 
 			got := p.run(t)
 			if !got.ended() || !strings.Contains(got.message(), "was refused") {

@@ -161,8 +161,7 @@ func (q question) send(ctx context.Context, transport http.RoundTripper, now fun
 
 // withoutURL removes the method and URL that http.Client adds to every error.
 func withoutURL(err error) error {
-	var wrapped *url.Error
-	if errors.As(err, &wrapped) {
+	if wrapped, ok := errors.AsType[*url.Error](err); ok {
 		return wrapped.Err
 	}
 	return err

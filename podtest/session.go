@@ -193,8 +193,7 @@ func because(err error) string {
 	if err == nil {
 		return ""
 	}
-	var not notAskedError
-	if errors.As(err, &not) {
+	if not, ok := errors.AsType[notAskedError](err); ok {
 		return not.because
 	}
 	return err.Error()

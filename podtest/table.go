@@ -65,7 +65,7 @@ func (t *table) cells(cells []string) {
 func wrap(text string, width int) []string {
 	var lines []string
 	line := ""
-	for _, word := range strings.Fields(text) {
+	for word := range strings.FieldsSeq(text) {
 		// Give each full-width piece of a long word its own line. The rest is placed like any word.
 		for utf8.RuneCountInString(word) > width {
 			if line != "" {

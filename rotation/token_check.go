@@ -249,8 +249,7 @@ func (c *tokenChecker) verifyByToken(ctx context.Context, entry store.Integratio
 
 // verificationWithoutToken returns the result of a check that got no token.
 func verificationWithoutToken(err error) tokenVerification {
-	var none tokens.NoTokenError
-	if errors.As(err, &none) {
+	if none, ok := errors.AsType[tokens.NoTokenError](err); ok {
 		return tokenVerification{
 			findings:       oracle.SurveyResult{Login: oracle.LoginUnproved, Cause: none.Answer},
 			refusal:        none.Refusal,

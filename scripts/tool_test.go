@@ -65,9 +65,8 @@ func TestToolLookupOrder(t *testing.T) {
 			cmd := exec.CommandContext(t.Context(), "/bin/bash", append([]string{"./tool.sh"}, tc.args...)...)
 			cmd.Env = append(tc.environ, "PATH="+filepath.Join(folder, tc.path)+":"+system(t), "HOME="+home)
 			out, err := cmd.Output()
-			var failed *exec.ExitError
 			said := ""
-			if errors.As(err, &failed) {
+			if failed, ok := errors.AsType[*exec.ExitError](err); ok {
 				said = string(failed.Stderr)
 			}
 

@@ -170,8 +170,7 @@ func describeFileError(err error) string {
 		return "permission denied: allow the agent's user to read the file"
 	}
 
-	var pathError *fs.PathError
-	if errors.As(err, &pathError) {
+	if pathError, ok := errors.AsType[*fs.PathError](err); ok {
 		err = pathError.Err
 	}
 	return "the file cannot be read (" + err.Error() + "): correct the path"

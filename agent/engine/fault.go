@@ -114,13 +114,11 @@ func (c call) fault(err error) *Fault {
 		return &Fault{Kind: kindOf(unavailable.Reason), Text: unavailable.Text, cause: err}
 	}
 
-	var response *api.ResponseError
-	if errors.As(err, &response) {
+	if response, ok := errors.AsType[*api.ResponseError](err); ok {
 		return c.errorResponseFault(response)
 	}
 
-	var syntax *json.SyntaxError
-	if errors.As(err, &syntax) {
+	if _, ok := errors.AsType[*json.SyntaxError](err); ok {
 		return &Fault{Kind: Broken, Text: vaultauth.NotVaultText, cause: err}
 	}
 	return &Fault{Kind: Broken, Text: fmt.Sprintf("the response of %s cannot be used: %v", c.fullPath(), err), cause: err}

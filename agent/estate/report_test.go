@@ -48,8 +48,6 @@ func at(text string) *time.Time {
 	return &moment
 }
 
-func number(n int) *int { return &n }
-
 // A failed rotation is shown unless the directory has a worse problem, until a rotation succeeds or an operator resolves it.
 func TestDirectoryStanding(t *testing.T) {
 	t.Parallel()
@@ -101,8 +99,8 @@ func TestReadReport(t *testing.T) {
 		Mount: "team/oracle-financials", Name: "gl-prod", State: account.StateLocked, Severity: account.SeverityCritical,
 		Reason: account.ReasonLocked, Message: "Unlock it.", Confidence: account.Confirmed, StateSince: at("2026-11-22T08:00:00Z"),
 		LastEventSeq: 9, CredentialVersion: 3, Username: "API_USER", ServerURL: "https://pod.example.com", Policy: "default",
-		SelectedModules: []string{"GL", "AP"}, Expiry: at("2027-01-01T00:00:00Z"), ExpiryDays: number(38),
-		LastCheck: at("2026-11-23T07:59:00Z"), Held: true, RefusedLogins: 1, AttemptsBeforeLockout: number(4), InconclusiveCheckCount: 2, RotationPhase: "idle",
+		SelectedModules: []string{"GL", "AP"}, Expiry: at("2027-01-01T00:00:00Z"), ExpiryDays: new(38),
+		LastCheck: at("2026-11-23T07:59:00Z"), Held: true, RefusedLogins: 1, AttemptsBeforeLockout: new(4), InconclusiveCheckCount: 2, RotationPhase: "idle",
 		Warnings: []string{"mind the gap"}, Raw: raw, Access: account.AccessBoth,
 		Token: &estate.TokenAccessStatus{
 			Signer: "fin", State: account.StateOK, Severity: account.SeverityOK, Reason: account.ReasonLoggedIn, Message: "Works.",

@@ -65,7 +65,7 @@ func (r *httpReceiver) secretsToHide(address, key secret.Value) []secret.Value {
 			secrets = append(secrets, secret.New(strings.ToLower(part)))
 		}
 	}
-	for _, line := range strings.Fields(key.Reveal()) {
+	for line := range strings.FieldsSeq(key.Reveal()) {
 		add(strings.TrimPrefix(line, secretPrefix))
 	}
 
@@ -76,7 +76,7 @@ func (r *httpReceiver) secretsToHide(address, key secret.Value) []secret.Value {
 		return secrets
 	}
 	for _, path := range []string{parsed.Path, parsed.EscapedPath()} {
-		for _, part := range strings.Split(path, "/") {
+		for part := range strings.SplitSeq(path, "/") {
 			add(part)
 		}
 	}
@@ -87,7 +87,7 @@ func (r *httpReceiver) secretsToHide(address, key secret.Value) []secret.Value {
 		}
 	}
 
-	for _, pair := range strings.Split(parsed.RawQuery, "&") {
+	for pair := range strings.SplitSeq(parsed.RawQuery, "&") {
 		_, value, _ := strings.Cut(pair, "=")
 		add(value)
 	}

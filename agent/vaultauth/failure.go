@@ -198,8 +198,7 @@ func transportFailure(err error) *Failure {
 
 // withoutURL strips the URL from err, because the URL may contain a password.
 func withoutURL(err error) error {
-	var wrapped *url.Error
-	if errors.As(err, &wrapped) {
+	if wrapped, ok := errors.AsType[*url.Error](err); ok {
 		return wrapped.Err
 	}
 	return err

@@ -213,8 +213,7 @@ func (s *Session) RevokeToken(ctx context.Context) {
 
 // toFailure converts the error of a login to a Failure with advice.
 func (s *Session) toFailure(err error) *Failure {
-	var known *Failure
-	if errors.As(err, &known) {
+	if known, ok := errors.AsType[*Failure](err); ok {
 		return known
 	}
 	if unavailable := AsOutage(err); unavailable != nil {

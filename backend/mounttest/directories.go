@@ -62,9 +62,7 @@ func (m *Mount) DomainFields(more map[string]any) map[string]any {
 
 // Merge copies more into fields, and returns fields.
 func Merge(fields, more map[string]any) map[string]any {
-	for name, value := range more {
-		fields[name] = value
-	}
+	maps.Copy(fields, more)
 	return fields
 }
 

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"strings"
 	"sync"
 	"testing"
@@ -123,9 +124,7 @@ func (m *Mount) Fields(more ...map[string]any) map[string]any {
 		"retry_attempts": 0,
 	}
 	for _, extra := range more {
-		for name, value := range extra {
-			fields[name] = value
-		}
+		maps.Copy(fields, extra)
 	}
 	return fields
 }

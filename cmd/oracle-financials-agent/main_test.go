@@ -94,8 +94,7 @@ func cmdAgent(ts *testscript.TestScript, _ bool, args []string) {
 	err = ts.Exec(program, args[1:]...)
 
 	code := 0
-	var exit *exec.ExitError
-	if errors.As(err, &exit) {
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
 		code = exit.ExitCode()
 	} else {
 		ts.Check(err)

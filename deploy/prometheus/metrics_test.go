@@ -96,7 +96,7 @@ func wantKnownValues(t *testing.T, query string) {
 		}
 
 		for _, m := range matcher.FindAllStringSubmatch(found[2], -1) {
-			for _, value := range strings.Split(m[2], "|") {
+			for value := range strings.SplitSeq(m[2], "|") {
 				if list, closed := known[m[1]]; closed && !slices.Contains(list, value) {
 					t.Errorf("%s names the %s %q, which there is not", query, m[1], value)
 				}

@@ -137,7 +137,7 @@ func TestWarningsDirectoriesAndSignersHaveAlerts(t *testing.T) {
 	told := map[string]bool{}
 	for _, r := range alerts(t) {
 		for _, found := range regexp.MustCompile(`(credential_reason|directory_state|signer_state)\{\w+=~?"([\w|]+)"`).FindAllStringSubmatch(r.Expr, -1) {
-			for _, value := range strings.Split(found[2], "|") {
+			for value := range strings.SplitSeq(found[2], "|") {
 				told[found[1]+" "+value] = true
 			}
 		}

@@ -18,10 +18,7 @@ func violation(password string, r rules) string { return findViolation(password,
 func certainViolation(password string, r rules) string { return findViolation(password, r, true) }
 
 func findViolation(password string, r rules, all bool) string {
-	length := r.Length
-	if r.MinLength > length {
-		length = r.MinLength
-	}
+	length := max(r.MinLength, r.Length)
 	if r.MaxLength > 0 && length > r.MaxLength {
 		length = r.MaxLength
 	}

@@ -55,8 +55,7 @@ func BadRequest(format string, values ...any) error { return New(Invalid, format
 
 // CodeOf returns the code of the Error in err's chain, or "" if there is none.
 func CodeOf(err error) Code {
-	var user *Error
-	if errors.As(err, &user) {
+	if user, ok := errors.AsType[*Error](err); ok {
 		return user.Code
 	}
 	return ""

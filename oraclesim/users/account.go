@@ -3,6 +3,7 @@ package users
 import (
 	"crypto/sha256"
 	"crypto/subtle"
+	"maps"
 	"slices"
 	"time"
 
@@ -222,9 +223,7 @@ func (a *Account) state(now time.Time) State {
 	if now.Before(a.effectiveAt) {
 		s.PasswordTakenFrom = a.effectiveAt
 	}
-	for module, access := range a.access {
-		s.Access[module] = access
-	}
+	maps.Copy(s.Access, a.access)
 	return s
 }
 

@@ -152,7 +152,7 @@ func TestAccountLogin(t *testing.T) {
 			a.setPassword("right", now)
 
 			var got []string
-			for _, step := range strings.Fields(test.steps) {
+			for step := range strings.FieldsSeq(test.steps) {
 				a.refresh(now, s)
 				switch {
 				case step == "right" || step == "wrong" || step == "another-9":

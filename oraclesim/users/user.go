@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -105,9 +106,7 @@ func (u *Users) newAccount(added User) *Account {
 		}
 	}
 
-	for module, access := range added.Access {
-		a.access[module] = access
-	}
+	maps.Copy(a.access, added.Access)
 
 	if added.Roles == nil {
 		added.Roles = []Role{{Code: RoleFinancialIntegrationSpecialist}}

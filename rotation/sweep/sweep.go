@@ -220,15 +220,13 @@ func (s *Sweeper) launch(ctx context.Context, e *jobState, host string) {
 	e.running = true
 	s.runningJobsByHost[host]++
 	s.permits.preparingJobCount++
-	s.jobs.Add(1)
 
-	go func() {
-		defer s.jobs.Done()
+	s.jobs.Go(func() {
 		taken := &permit{sweeper: s, host: host}
 		result := s.jobRunner.RunJob(ctx, e.name, taken)
 		taken.Release()
 		s.finishJob(e, result)
-	}()
+	})
 }
 
 func (s *Sweeper) finishJob(e *jobState, result Result) {

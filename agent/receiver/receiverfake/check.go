@@ -79,7 +79,7 @@ func (f *Fake) checkSignature(header http.Header, body []byte, now time.Time) er
 		return fmt.Errorf("it is signed %s ago", age)
 	}
 
-	for _, got := range strings.Split(header.Get("webhook-signature"), " ") {
+	for got := range strings.SplitSeq(header.Get("webhook-signature"), " ") {
 		signature, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(got, "v1,"))
 		if err != nil || !strings.HasPrefix(got, "v1,") {
 			return fmt.Errorf("the signature %q is none", got)
