@@ -78,8 +78,8 @@ func (x *exchange) forward(ctx context.Context, w http.ResponseWriter) (err erro
 		}
 	}()
 
-	// ReverseProxy must not see the body, because it would close that while the rest of an upload is being drained.
-	// bodyAddingTransport.RoundTrip sets it.
+	// ReverseProxy closes a request's body when it returns, which would end the draining of an upload. So it gets the request without the
+	// body, and bodyAddingTransport.RoundTrip adds that.
 	bodiless := *x.request
 	bodiless.Body = nil
 	reverse.ServeHTTP(w, &bodiless)

@@ -134,7 +134,7 @@ func decodeError(err error) error {
 	case errors.As(err, &wrongType) && wrongType.Field == "":
 		return errors.New("the body is not a JSON object")
 	case errors.As(err, &wrongType):
-		return fmt.Errorf("field %q has the wrong type", strings.TrimPrefix(wrongType.Field, "Switches."))
+		return fmt.Errorf("field %q has the wrong type", wrongType.Field)
 	case errors.As(err, &syntax), errors.Is(err, io.ErrUnexpectedEOF):
 		return errors.New("the body is not valid JSON")
 	}
