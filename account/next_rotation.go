@@ -103,17 +103,24 @@ func (p Policy) rotationDueByPeriod(b NextRotationInput) time.Time {
 		return next
 	}
 
-	// A password that was stored within firstRotationLead of its expiry is left for a person to replace, because storing a password must not
-	// cause its immediate rotation.
-	storedInTime := func(expiry time.Time) bool { return expiry.Sub(b.PasswordCurrentSince) > firstRotationLead }
-	lead := firstRotationLead + rotationOffset(b.EntryName, firstRotationLead/spreadDivisor)
-	if !b.PasswordGenerated && storedInTime(b.Expiry) {
+	if lead, ok := b.leadOfFirstRotation(b.Expiry); ok && !b.PasswordGenerated {
 		next = clock.Earlier(next, b.Expiry.Add(-lead))
 	}
-	if !b.StandbyPasswordGenerated && storedInTime(b.StandbyExpiry) {
+	if lead, ok := b.leadOfFirstRotation(b.StandbyExpiry); ok && !b.StandbyPasswordGenerated {
 		next = clock.Earlier(next, b.standbyRotationDueAt(lead))
 	}
 	return next
+}
+
+// leadOfFirstRotation returns how long before its expiry a person's password is rotated. Storing a password must not cause its immediate
+// rotation. So the offset is at most a tenth of the time that is left, and ok is false for a password that was stored too late, which a
+// person must replace.
+func (in NextRotationInput) leadOfFirstRotation(expiry time.Time) (lead time.Duration, ok bool) {
+	left := expiry.Add(-firstRotationLead).Sub(in.PasswordCurrentSince)
+	if left < MinPeriod {
+		return 0, false
+	}
+	return firstRotationLead + rotationOffset(in.EntryName, min(firstRotationLead, left)/spreadDivisor), true
 }
 
 // rotationDueByCron returns the first cron time after the last rotation, plus a small offset that staggers the integrations. If the policy has a

@@ -49,3 +49,23 @@ func TestPeriodRotatesAnOlderPasswordBeforeItExpires(t *testing.T) {
 		}
 	}
 }
+
+// The offset that staggers rotations is up to seven hours. It must not use up the hour that is left before the last three days.
+func TestPasswordStoredJustBeforeItsLastThreeDaysIsNotRotatedAtOnce(t *testing.T) {
+	t.Parallel()
+	stored, policy := accounttest.Start, account.Policy{RotationPeriod: 60 * account.Day}
+	expiry := stored.Add(3*account.Day + time.Hour)
+
+	for name, basis := range map[string]account.NextRotationInput{
+		"the password": {Expiry: expiry},
+		"the standby":  {PasswordGenerated: true, StandbyExpiry: expiry},
+	} {
+		basis.PasswordCurrentSince = stored
+		for _, integration := range names("int-%d", 20) {
+			basis.EntryName = integration
+			if wait := policy.NextRotation(basis, stored).Sub(stored); wait < 54*time.Minute || wait > time.Hour {
+				t.Errorf("%s of %s rotates after %v, want 54 to 60 minutes", name, integration, wait)
+			}
+		}
+	}
+}
