@@ -75,6 +75,8 @@ linters:
           msg: use clock.Now for a time that may be stored or decides what is due, and clock.Monotonic to measure a wait
         - pattern: ^logical\.Storage\.(Get|Put|Delete|List)$
           msg: only rotation/store uses storage
+        - pattern: ^rapid\.Check$
+          msg: use propertytest.Check, which draws the same cases in every run
     revive:
       rules:
         - name: exported
@@ -125,6 +127,7 @@ linters:
             - { pkg: vault-plugin-secrets-oracle-financials/oraclesim, desc: "it is for tests and the demo" }
             - { pkg: vault-plugin-secrets-oracle-financials/test/, desc: "it is for tests and the demo" }
             - { pkg: vault-plugin-secrets-oracle-financials/internal/memnet, desc: "it is for tests and the demo" }
+            - { pkg: vault-plugin-secrets-oracle-financials/internal/propertytest, desc: "it is for tests" }
             - { pkg: vault-plugin-secrets-oracle-financials/scripts, desc: "it is for tests and the demo" }
         engine-without-agent:
           files:

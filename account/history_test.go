@@ -11,6 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/internal/propertytest"
 )
 
 // brief formats an event as one line.
@@ -357,7 +358,7 @@ func TestHistoryOf(t *testing.T) {
 // Whichever writes are lost, the history and the record together hold the latest committed events, each exactly once.
 func TestRecordAndHistoryKeepCommittedEvents(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	propertytest.Check(t, func(t *rapid.T) {
 		var history, record account.History // as stored
 		var want []account.Event
 		for attempt := range rapid.IntRange(1, 60).Draw(t, "attempts") {

@@ -9,6 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/propertytest"
 )
 
 // crons holds frequent and rare schedules, both regular and irregular.
@@ -70,7 +71,7 @@ func anyBasis(rt *rapid.T) (account.NextRotationInput, time.Time) {
 
 func TestNextRotationProperties(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(rt *rapid.T) {
+	propertytest.Check(t, func(rt *rapid.T) {
 		p := anyRotation(rt)
 		b, now := anyBasis(rt)
 		next := p.NextRotation(b, now)
@@ -183,7 +184,7 @@ func nextByWalking(rt *rapid.T, p account.Policy, b account.NextRotationInput, n
 // NextRotation jumps to the first open window. It must be the one that a walk over all slots finds.
 func TestNextRotationMatchesSlotBySlotSearch(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(rt *rapid.T) {
+	propertytest.Check(t, func(rt *rapid.T) {
 		b, _ := anyBasis(rt)
 		b.PasswordCurrentSince = accounttest.Start.Add(drawDuration(rt, "last", 0, account.Day))
 		b.PasswordSetAt = time.Time{}
@@ -204,7 +205,7 @@ func TestNextRotationMatchesSlotBySlotSearch(t *testing.T) {
 // As time passes, the next rotation never moves earlier. Without a window, a rotation that is due stays due.
 func TestNextRotationNeverMovesBack(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(rt *rapid.T) {
+	propertytest.Check(t, func(rt *rapid.T) {
 		p := anyRotation(rt)
 		b, now := anyBasis(rt)
 		if rapid.IntRange(0, 3).Draw(rt, "clock") == 0 {
@@ -233,7 +234,7 @@ func TestNextRotationNeverMovesBack(t *testing.T) {
 // right after a late rotation.
 func TestRotationsAreNeverBackToBack(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(rt *rapid.T) {
+	propertytest.Check(t, func(rt *rapid.T) {
 		p := anyRotation(rt)
 		b, now := anyBasis(rt)
 		next := p.NextRotation(b, now)
@@ -259,7 +260,7 @@ func TestRotationsAreNeverBackToBack(t *testing.T) {
 
 func TestRotationGapProperties(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(rt *rapid.T) {
+	propertytest.Check(t, func(rt *rapid.T) {
 		p := anyRotation(rt)
 		b, _ := anyBasis(rt)
 		gap := p.RotationIntervalAt(b.PasswordCurrentSince)

@@ -11,6 +11,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/internal/propertytest"
 )
 
 func TestRetryBacksOffAndStops(t *testing.T) {
@@ -119,7 +120,7 @@ func TestRetryJSON(t *testing.T) {
 // With any jitter, each delay is longer than the previous one until it nears the limit, and retries stop after ten failures.
 func TestRetryProperties(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(rt *rapid.T) {
+	propertytest.Check(t, func(rt *rapid.T) {
 		var r account.BackoffState
 		now, before := accounttest.Start, time.Duration(0)
 		for r.Failures < 20 {

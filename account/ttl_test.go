@@ -8,6 +8,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/internal/propertytest"
 )
 
 func TestCredentialTTL(t *testing.T) {
@@ -64,7 +65,7 @@ func TestCredentialTTL(t *testing.T) {
 
 func TestCredentialTTLEndsByNextRotation(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(rt *rapid.T) {
+	propertytest.Check(t, func(rt *rapid.T) {
 		s := accounttest.Snapshot()
 		accounttest.RotatesMonthly(&s)
 		accounttest.InPhase(account.PhaseIdle)(&s)

@@ -13,6 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/internal/propertytest"
 )
 
 func TestReportIsReadPageByPage(t *testing.T) {
@@ -86,7 +87,7 @@ func TestReportIsReadPageByPage(t *testing.T) {
 
 func TestPagerConvergesDespiteChangesBetweenPages(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	propertytest.Check(t, func(t *rapid.T) {
 		truth := newMount(numberedNames(rapid.IntRange(0, 1100).Draw(t, "integrations"))...)
 		known := estate.Mount{Path: "m"}
 

@@ -7,6 +7,7 @@ import (
 	"pgregory.net/rapid"
 
 	"vault-plugin-secrets-oracle-financials/agent"
+	"vault-plugin-secrets-oracle-financials/internal/propertytest"
 )
 
 var noon = time.Date(2026, 11, 23, 12, 0, 0, 0, time.UTC)
@@ -56,7 +57,7 @@ func TestNextTickIsWholeIntervalsPlusPhase(t *testing.T) {
 
 func TestNextTickIsWithinOneIntervalPlusPhase(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	propertytest.Check(t, func(t *rapid.T) {
 		interval := time.Duration(rapid.Int64Range(int64(time.Second), int64(48*time.Hour)).Draw(t, "interval"))
 		phase := rapid.Float64Range(0, 1).Draw(t, "phase")
 

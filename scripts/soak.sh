@@ -7,7 +7,7 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
-parts=(setups years crashes keys sequences proxies playbooks incidents mails pace commands samples kills clusters alerts browser race race-sample vault)
+parts=(setups years crashes keys sequences proxies playbooks incidents mails pace commands properties samples kills clusters alerts browser race race-sample vault)
 
 # Only a test that hangs should reach this limit, even on a slow machine. go test then prints its goroutines.
 hang_limit=2h
@@ -31,6 +31,7 @@ run_part() {
     mails) SEED=${seed}000 SEEDS=500 go_test -run '^TestMailIsEnough$' ./test/sim/inbox ;;
     pace) go_test -skip '^TestNoPasswordIsLost|^TestIncidentsInAnyOrder$|^TestMailIsEnough$' ./test/sim/inbox ./test/sim/crashes ./rotation ;;
     commands) SEED=$seed go_test -run '^TestCommandsKeepPromises$' ./cmd/oracle-financials-agent ;;
+    properties) RAPID_CHECKS=5000 go_test ./account ./agent ./agent/page ./internal/passwordgen ./rotation/store ./rotation/sweep ;;
     samples) go_test ./agent/notify ./internal/passwordgen ;;
     kills)
         SOAK_KILLS=40 SOAK_LEADERS=8 SOAK_ROTATIONS=30 \

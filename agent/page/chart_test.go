@@ -11,6 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/page/pagetest"
+	"vault-plugin-secrets-oracle-financials/internal/propertytest"
 )
 
 // drawTime returns nil or a random time within six years of now.
@@ -24,7 +25,7 @@ func drawTime(t *rapid.T, label string) *time.Time {
 
 // For any times in the status, the parts of a chart stay inside it, are in chronological order, and do not overlap.
 func TestChartIsValidForAnyTimes(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	propertytest.Check(t, func(t *rapid.T) {
 		r := statusWithMount{mount: &estate.Mount{}, Status: &estate.Status{
 			Expiry: drawTime(t, "expiry"), LastRotation: drawTime(t, "last rotation"), NextRotation: drawTime(t, "next rotation"),
 			LastCheck: drawTime(t, "last check"), LastSuccess: drawTime(t, "last success"), NextCheck: drawTime(t, "next check"),

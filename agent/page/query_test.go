@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"vault-plugin-secrets-oracle-financials/internal/propertytest"
 )
 
 func TestInvalidQueryFallsBackToDefault(t *testing.T) {
@@ -41,7 +43,7 @@ func TestLongSearchTextIsCutAtRuneBoundary(t *testing.T) {
 }
 
 func TestQueryLinkRoundTrips(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	propertytest.Check(t, func(t *rapid.T) {
 		q := query{
 			SearchText: strings.TrimSpace(firstRunes(rapid.String().Draw(t, "text"), maxSearchRunes)),
 			State:      rapid.SampledFrom([]string{"", "locked", "ok", "a state of tomorrow"}).Draw(t, "state"),

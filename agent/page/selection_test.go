@@ -11,6 +11,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/internal/propertytest"
 )
 
 // rowNames returns the names of the rows, separated by spaces.
@@ -169,7 +170,7 @@ func TestPagination(t *testing.T) {
 }
 
 func TestEachMatchIsOnExactlyOnePage(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	propertytest.Check(t, func(t *rapid.T) {
 		var all []statusWithMount
 		for i := range rapid.IntRange(0, 120).Draw(t, "rows") {
 			base := sampleRows()[rapid.IntRange(0, 5).Draw(t, "kind")]

@@ -9,13 +9,14 @@ import (
 	"pgregory.net/rapid"
 
 	"vault-plugin-secrets-oracle-financials/internal/passwordgen"
+	"vault-plugin-secrets-oracle-financials/internal/propertytest"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
 // For any rules, Password returns either an error or a password that satisfies them and that Check accepts.
 func TestAnyRulesAreSatisfiedOrRejected(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(rt *rapid.T) {
+	propertytest.Check(t, func(rt *rapid.T) {
 		r := anyRules(rt)
 		password, err := passwordgen.Password(r)
 		if err != nil {
@@ -40,7 +41,7 @@ func TestAnyRulesAreSatisfiedOrRejected(t *testing.T) {
 // Check finds a violation exactly when the independent checker does.
 func TestCheckAgreesWithIndependentChecker(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(rt *rapid.T) {
+	propertytest.Check(t, func(rt *rapid.T) {
 		r := anyRules(rt)
 		word := rapid.StringOfN(rapid.RuneFrom([]rune("aabbAB112#- ä"+specials)), 0, 30, -1).Draw(rt, "password")
 		err := passwordgen.Check(secret.New(word), r)

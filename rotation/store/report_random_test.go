@@ -12,13 +12,14 @@ import (
 	"pgregory.net/rapid"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/propertytest"
 )
 
 // After any sequence of writes and deletes, the report since a revision lists exactly the integrations that were touched, and its
 // counts match the states.
 func TestReportSinceRevisionListsExactChanges(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(rt *rapid.T) {
+	propertytest.Check(t, func(rt *rapid.T) {
 		m := mounttest.NewMount(t)
 		there := map[string]bool{}
 

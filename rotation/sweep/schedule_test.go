@@ -9,6 +9,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"vault-plugin-secrets-oracle-financials/internal/propertytest"
 	"vault-plugin-secrets-oracle-financials/rotation/sweep"
 )
 
@@ -30,7 +31,7 @@ func (w *timetable) TimesOf(name string, _ time.Time) (sweep.JobSchedule, bool) 
 func TestDueMatchesFullScan(t *testing.T) {
 	t.Parallel()
 	epoch := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
-	rapid.Check(t, func(t *rapid.T) {
+	propertytest.Check(t, func(t *rapid.T) {
 		work := &timetable{times: map[string]sweep.JobSchedule{}}
 		sweeper := sweep.NewSweeper(work)
 

@@ -14,6 +14,7 @@ import (
 	"pgregory.net/rapid"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/propertytest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
@@ -139,13 +140,11 @@ func (h *history) repair() {
 // TestTokensInAnyOrder plays random events on a signer with a directory. The engine must lock nobody. Once Oracle works again,
 // everything must recover, and the signer must need no operator.
 func TestTokensInAnyOrder(t *testing.T) {
-	for name, usual := range map[string]string{"rapid.seed": "2027", "rapid.checks": "6"} { // make soak draws more, with a new seed
-		if f := flag.Lookup(name); !mounttest.Soaking() && f.Value.String() == f.DefValue {
-			mounttest.Must(t, f.Value.Set(usual))
-		}
+	if f := flag.Lookup("rapid.checks"); !mounttest.Soaking() && f.Value.String() == f.DefValue { // make soak draws more
+		mounttest.Must(t, f.Value.Set("6"))
 	}
 
-	t.Parallel() // only after the flags are set, because parallel tests read them
+	t.Parallel() // only after the flag is set, because parallel tests read it
 	begin := newSnapshot(t, func(m *mounttest.Mount) {
 		m.Put("signers/fin", m.SignerFields(mounttest.Merge(map[string]any{"directory": "idm"}, shortLived)))
 		m.Advance(2 * time.Hour)
@@ -165,7 +164,7 @@ func TestTokensInAnyOrder(t *testing.T) {
 		}
 	})
 
-	rapid.Check(t, func(rt *rapid.T) {
+	propertytest.Check(t, func(rt *rapid.T) {
 		plan := rapid.SliceOfN(drawn, 1, 12).Draw(rt, "plan")
 		failure := ""
 		begin.play(t, func(m *mounttest.Mount) {

@@ -3,21 +3,13 @@
 package sequences_test
 
 import (
-	"flag"
 	"maps"
 	"strings"
 	"testing"
 
-	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-
 	"pgregory.net/rapid"
-)
 
-// defaultSeed is the seed of an ordinary run; its value is arbitrary. defaultChecks is the number of sequences for each kind of
-// integration.
-const (
-	defaultSeed   = "20261122"
-	defaultChecks = "100"
+	"vault-plugin-secrets-oracle-financials/internal/propertytest"
 )
 
 // TestGuardInAnyOrder runs the engine against the simulated Oracle with random sequences of actions by operators, other clients
@@ -50,23 +42,16 @@ const (
 //  17. A write never spends a login on a password that a rotation has replaced, unless the writer insists with cas.
 //  18. status/ and creds/ agree on whether the password is refused.
 //
-// Each of the five subtests plays 100 sequences. They are the same in every run, so that a failure points to the change under
-// test. With RAPID_CHECKS (make soak), it plays that many new random ones instead. To reproduce a failure, use the -rapid.seed
-// that it prints, or the file that rapid writes to testdata/rapid.
+// Each of the five subtests plays 100 sequences, or 20 with -short. They are the same in every run. With RAPID_CHECKS
+// (make soak), it plays that many new random ones instead. To reproduce a failure, use the -rapid.seed that it prints, or the
+// file that rapid writes to testdata/rapid.
 func TestGuardInAnyOrder(t *testing.T) {
-	// With -short, rapid runs a fifth of the checks.
-	for name, usual := range map[string]string{"rapid.seed": defaultSeed, "rapid.checks": defaultChecks} {
-		if f := flag.Lookup(name); !mounttest.Soaking() && f.Value.String() == f.DefValue {
-			mounttest.Must(t, f.Value.Set(usual))
-		}
-	}
-
-	t.Parallel() // only after the flags are set, because parallel tests read them
+	t.Parallel()
 	for _, kind := range []string{noDirectory, fusionDirectory, domainDirectory, selfManaged, inPairs} {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
 			counted := &counters{counts: map[string]int{}}
-			rapid.Check(t, func(rt *rapid.T) {
+			propertytest.Check(t, func(rt *rapid.T) {
 				rapid.SyncTest(rt, func(rt *rapid.T) { sequence(rt, kind, counted) })
 			})
 			t.Log(counted)
