@@ -19,6 +19,7 @@ func TestPeriodRotatesAnOlderPasswordBeforeItExpires(t *testing.T) {
 		"a new password":                {basis: account.NextRotationInput{Expiry: day(90)}, from: 54, to: 60},
 		"an old password":               {basis: account.NextRotationInput{Expiry: day(25)}, from: 21, to: 22},
 		"stored in its last three days": {basis: account.NextRotationInput{Expiry: day(2)}, from: 54, to: 60},
+		"stored a moment before them":   {basis: account.NextRotationInput{Expiry: day(3).Add(time.Nanosecond)}, from: 54, to: 60},
 		"a password that never expires": {from: 54, to: 60},
 		"the engine's own password":     {basis: account.NextRotationInput{Expiry: day(25), PasswordGenerated: true}, from: 54, to: 60},
 		"with rotate_before_expiry":     {basis: account.NextRotationInput{Expiry: day(25)}, lead: account.Day, from: 23, to: 24},

@@ -7,7 +7,10 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
-parts=(setups years crashes keys sequences proxies playbooks incidents mails pace commands properties samples kills clusters alerts browser race race-sample vault)
+parts=(
+    setups years crashes keys sequences proxies playbooks incidents mails pace
+    commands properties samples kills clusters alerts browser race race-sample vault
+)
 
 # Only a test that hangs should reach this limit, even on a slow machine. go test then prints its goroutines.
 hang_limit=2h
