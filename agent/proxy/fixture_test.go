@@ -200,7 +200,7 @@ func (f *fixture) ReadWithDataWithContext(ctx context.Context, path string, argu
 			}
 		}
 		maps.Copy(data, map[string]any{
-			"password": password(f.served), "credential_version": f.served,
+			"password": password(f.served), "credential_version": f.served, "ttl": 300,
 			"last_vault_rotation": "2026-01-01T00:00:00Z", "password_state": state,
 		})
 		data["failed_logins"], data["reported_logins"] = 0, 0
