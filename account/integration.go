@@ -8,6 +8,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
+// MaxNameLength is the most characters in the name of a new integration, policy, directory or signer. Stored names may be longer.
+const MaxNameLength = 128
+
 // An Integration holds the non-secret settings of one Oracle user on one pod.
 type Integration struct {
 	Name string
