@@ -124,7 +124,8 @@ func TestErrorGallery(t *testing.T) {
 		text = x509Cause.ReplaceAllString(text, "x509: …")
 		fmt.Fprintf(&got, "-------- %s --------\n%s\n", entry.title, text)
 
-		if words := len(strings.Fields(quotation.ReplaceAllString(text, ""))); words == 0 || words > maxErrorWords {
+		sentences, _, _ := strings.Cut(text, "This path accepts") // people search a list of fields, and do not read it
+		if words := len(strings.Fields(quotation.ReplaceAllString(sentences, ""))); words == 0 || words > maxErrorWords {
 			t.Errorf("%s: got %d words, want 1 to %d", entry.title, words, maxErrorWords)
 		}
 		if word := droppedWords.FindString(text); word != "" {

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -14,9 +13,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/backend"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
-
-// explainedName matches where an error names a misspelt or misplaced field, which it does on purpose.
-var explainedName = regexp.MustCompile(`(unknown field;|Also,) [A-Za-z_-]+(:| belongs to)`)
 
 // For any input, the engine stores the policy or returns an error that repeats no value of the request.
 func FuzzPolicyWrite(f *testing.F) {
@@ -56,7 +52,6 @@ func FuzzPolicyWrite(f *testing.F) {
 			t.Errorf("error repeats a secret: %q", message)
 		}
 
-		rest := explainedName.ReplaceAllString(message, "")
 		for name, value := range data {
 			for _, said := range []any{name, value} {
 				// Short strings can appear in an error by chance, and field names are meant to appear.
@@ -64,7 +59,7 @@ func FuzzPolicyWrite(f *testing.F) {
 				if len(word) <= 12 || isField(word) {
 					continue
 				}
-				if strings.Contains(rest, word) {
+				if strings.Contains(message, word) {
 					t.Errorf("error = %q, want it without %q", message, word)
 				}
 			}

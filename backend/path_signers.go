@@ -64,10 +64,6 @@ func signerSchema() map[string]*framework.FieldSchema {
 	}
 }
 
-// signerReadOnlyFields lists the fields that the engine sets. Writes ignore them instead of failing, because a client may send back the
-// result of an earlier read, whose values may be outdated.
-var signerReadOnlyFields = []string{"state", "state_since", "message", "action", "warnings", "last_success_time", "certificates", "durations"}
-
 func pathSigners(b *backend) *framework.Path {
 	fields := signerSchema()
 	fields["name"] = nameField("signer")

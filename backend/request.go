@@ -71,7 +71,7 @@ func (b *backend) serve(ctx context.Context, req *logical.Request, path *framewo
 		return nil, usererror.BadRequest("%s", nameRule)
 	}
 
-	sent, err := b.parseFields(path, req)
+	sent, err := parseFields(path, req)
 	if err != nil {
 		return nil, err
 	}
@@ -119,8 +119,8 @@ func (b *backend) serve(ctx context.Context, req *logical.Request, path *framewo
 }
 
 // parseFields checks the names of a request's fields and converts their values. Only a patch may contain null.
-func (b *backend) parseFields(path *framework.Path, req *logical.Request) (fields, error) {
-	if err := b.checkNoIgnoredFields(path, req); err != nil {
+func parseFields(path *framework.Path, req *logical.Request) (fields, error) {
+	if err := checkNoIgnoredFields(path, req); err != nil {
 		return nil, err
 	}
 	if req.Operation == logical.PatchOperation {

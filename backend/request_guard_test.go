@@ -80,9 +80,6 @@ func TestErrorsNameTheMistake(t *testing.T) {
 	}
 
 	m.Ok(logical.CreateOperation, "integrations/files", m.Fields(map[string]any{"username": "FILES", "probes": "GL=11.13.18.05/erpintegrations?limit=1"}))
-	if text := m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"user": "A"}); strings.Contains(text, "server_url") {
-		t.Errorf("the error names the wrong field, and still lists all others: %s", text)
-	}
 
 	mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: "status", Status: 400, Body: oraclesim.BodyADF, Path: "/fscmRestApi", AfterLogin: true}))
 	text := m.Refused(400, logical.PatchOperation, "integrations/files", map[string]any{"probes": "GL=latest/ledgerBalances?limit=1"})

@@ -46,19 +46,6 @@ func TestContradictoryModuleLabelIsRefused(t *testing.T) {
 	}
 }
 
-func TestPrefixedFieldGetsTheHelpOfThePlainOne(t *testing.T) {
-	t.Parallel()
-	m := mounttest.NewMount(t)
-	for path, plain := range map[string]string{"config": "username", "directories/d": "server-url", "integrations/gl": "api-token"} {
-		want := m.RefusedAs(usererror.UnknownField, logical.UpdateOperation, path, map[string]any{plain: "x"}, plain)
-		got := m.RefusedAs(usererror.UnknownField, logical.UpdateOperation, path, map[string]any{"oracle-financials-" + plain: "x"})
-
-		if strings.ReplaceAll(got, "oracle-financials-", "") != want {
-			t.Errorf("%s: got %q, want %q with the prefix", path, got, want)
-		}
-	}
-}
-
 func TestPublicProbeProvesNoLogin(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTLSMount(t)

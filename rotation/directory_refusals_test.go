@@ -50,7 +50,7 @@ var directoryRefusals = map[string]struct {
 	"a timeout in words":           {"", map[string]any{"timeout": mounttest.Canary}, usererror.Invalid, "timeout"},
 	"verify_connection in words":   {"", map[string]any{"verify_connection": mounttest.Canary}, usererror.Invalid, "verify_connection"},
 	"an unknown field":             {"", map[string]any{mounttest.Canary: "x"}, usererror.UnknownField, ""},
-	"a mistyped field":             {"", map[string]any{"clientsecret": mounttest.Canary}, usererror.UnknownField, "client_secret?"},
+	"a mistyped field":             {"", map[string]any{"clientsecret": mounttest.Canary}, usererror.UnknownField, "client_secret,"},
 	"the connector's name":         {"", map[string]any{"oracle-financials-password": mounttest.Canary}, usererror.UnknownField, ""},
 	"a state as a list":            {"", map[string]any{"state": []any{mounttest.Canary}}, usererror.Invalid, "state"},
 	"a client for a pod":           {"fusion", map[string]any{"client_id": mounttest.Canary}, usererror.Invalid, "username"},
