@@ -57,10 +57,10 @@ func TestGeneratedTablesAreWellFormed(t *testing.T) {
 	}
 }
 
-// reasonRow matches a row of the runbook's index that has a reason. Its groups are the page, the heading, the state and the reason.
-var reasonRow = regexp.MustCompile(`(?m)^\| \[.+\]\((\w+\.md)?#([\w-]+)\) \| ` + "`(\\w+)` \\(`(\\w+)`\\)")
+// reasonRow matches a row of the runbook's index that has reasons. Its groups are the page, the heading, the state and the list of reasons.
+var reasonRow = regexp.MustCompile(`(?m)^\| \[.+\]\((\w+\.md)?#([\w-]+)\) \| ` + "`(\\w+)` \\(`([^)]+)`\\)")
 
-// The runbook's index is the only list of the reasons' meanings. It has each reason once, with its state and a link to its section.
+// The runbook's index has each reason once, with its state and a link to the section that explains it.
 func TestEveryReasonHasARunbookHeading(t *testing.T) {
 	t.Parallel()
 	want, got := map[string][]string{}, map[string][]string{}
@@ -70,13 +70,16 @@ func TestEveryReasonHasARunbookHeading(t *testing.T) {
 	}
 
 	for _, row := range reasonRow.FindAllStringSubmatch(readFile(t, "docs/runbook/README.md"), -1) {
-		file, heading, state, reason := row[1], row[2], row[3], row[4]
-		got[reason] = append(got[reason], state)
+		file, heading, state, reasons := row[1], row[2], row[3], row[4]
+		for reason := range strings.SplitSeq(reasons, "`, `") {
+			got[reason] = append(got[reason], state)
+		}
+
 		if file == "" {
 			file = "README.md"
 		}
 		if !anchors(readFile(t, "docs/runbook/"+file))[heading] {
-			t.Errorf("the index links %s to %s#%s, want a heading of the runbook", reason, file, heading)
+			t.Errorf("the index links %s to %s#%s, want a heading of the runbook", reasons, file, heading)
 		}
 	}
 
@@ -85,7 +88,7 @@ func TestEveryReasonHasARunbookHeading(t *testing.T) {
 	}
 }
 
-// The runbook's index has the reasons' meanings in its own words, so no generated page reports a constant without a comment.
+// The runbook has the reasons' meanings in its own words, so no generated page reports a constant without a comment.
 func TestEveryReasonHasAComment(t *testing.T) {
 	t.Parallel()
 	found, err := constants(root, reasonFile)

@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -67,7 +66,7 @@ func TestRestore(t *testing.T) {
 	r.changeEverything()
 	r.startApplication()
 
-	steps := restoreSteps(t)
+	steps := readSteps(t, restorePage, anonymous)
 	stop, steps := cut(t, steps, "3.")
 	restore, steps := cut(t, steps, "4.")
 	directories, steps := cut(t, steps, "5.")
@@ -87,7 +86,6 @@ func TestRestore(t *testing.T) {
 	for _, name := range []string{"ap-prod", "ar-prod"} {
 		r.as("operator").Write("check/"+name, nil).Has(e2etest.Fields{"severity": "critical"})
 	}
-	last := len(directories) - 1
 	r.follow(directories[:2])
 	// The domain answers once the engine has its current client secret. Nobody has requested a check of gl-prod.
 	e2etest.Await(t, "gl-prod to show its replaced password", func() bool {
@@ -95,9 +93,8 @@ func TestRestore(t *testing.T) {
 		return status.Text("severity") == "critical" && status.Text("reason") == "password_set_elsewhere"
 	})
 	r.as("operator").Write("check/gl-prod", nil).Has(e2etest.Fields{"severity": "critical"})
-	r.follow(directories[2:last])
-	r.replaceCertificates()
-	r.follow(directories[last:])
+	r.follow(directories[2:])
+	r.renewKeyByHand()
 	for i := range steps {
 		steps[i].commands = strings.NewReplacer("2026-11-03T14:00Z", restored, "/run/gl-prod", r.dir).Replace(steps[i].commands)
 	}
@@ -118,7 +115,7 @@ func TestDrill(t *testing.T) {
 
 	drill := newReader(t, vaultdev.StartRaft)
 	e2etest.MustDo(t, os.Link(filepath.Join(original.dir, "vault.snap"), filepath.Join(drill.dir, "vault.snap")))
-	_, steps := cut(t, asInstaller(restoreSteps(t)), "Run a drill")
+	_, steps := cut(t, asInstaller(readSteps(t, restorePage, anonymous)), "Run a drill")
 	drill.follow(steps[:1])
 	sys := drill.vault.Client().Sys()
 	unseal := func() {
@@ -155,10 +152,13 @@ func TestDrill(t *testing.T) {
 	}
 }
 
-// restoreSteps returns the steps of the runbook, except those that need Kubernetes.
-func restoreSteps(t *testing.T) []step {
-	t.Helper()
-	return slices.DeleteFunc(readSteps(t, restorePage, anonymous), func(s step) bool { return strings.HasPrefix(s.commands, "kubectl ") })
+// renewKeyByHand follows the restore's link to the guide that imports the signer's next certificate.
+func (r *reader) renewKeyByHand() {
+	_, renewal := cut(r.t, readSteps(r.t, tokensPage, anonymous), "Renew")
+	r.exports += "export SIGNER=fin\n"
+	r.follow(renewal[:1])
+	r.replaceCertificates()
+	r.follow(renewal[1:2])
 }
 
 // newProduction returns a reader whose Vault has raft storage and working integrations.
