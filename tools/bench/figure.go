@@ -4,9 +4,12 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strconv"
+	"strings"
 
 	"golang.org/x/text/language"
 	"golang.org/x/text/message"
+	"golang.org/x/text/number"
 )
 
 // quantile returns the q-quantile of values by linear interpolation, or NaN if there are none.
@@ -30,6 +33,16 @@ func ratios(a, b []float64) []float64 {
 		quotients[i] = a[i] / b[i]
 	}
 	return quotients
+}
+
+// about rounds a figure that format has written to two significant digits, which is all that planning needs.
+func about(figure string) (string, error) {
+	value, err := strconv.ParseFloat(strings.ReplaceAll(figure, ",", ""), 64)
+	if err != nil {
+		return "", err
+	}
+
+	return message.NewPrinter(language.English).Sprint(number.Decimal(value, number.Precision(2))), nil
 }
 
 // format returns a number with two or three significant digits, or as an integer if it is large.

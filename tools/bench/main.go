@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"os/signal"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -95,6 +96,7 @@ func run(ctx context.Context, only, baseline string, quick bool) error {
 	}
 
 	b.Machine = machine(ctx)
+	b.set("cores", float64(runtime.NumCPU()))
 	b.set("minutes", math.Round(time.Since(began).Minutes()))
 	benchmarks, pageErr := b.render(pageTemplate)
 	planning, planningErr := b.render(planningTemplate)

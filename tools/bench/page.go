@@ -63,7 +63,8 @@ func summarize(rounds []float64) string {
 // render fills in a template. It fails if the template refers to a figure that was not measured.
 func (p *page) render(source string) (string, error) {
 	var text strings.Builder
-	err := template.Must(template.New("page").Option("missingkey=error").Parse(source)).Execute(&text, p)
+	empty := template.New("page").Option("missingkey=error").Funcs(template.FuncMap{"about": about})
+	err := template.Must(empty.Parse(source)).Execute(&text, p)
 	return text.String(), err
 }
 

@@ -33,6 +33,16 @@ func TestRowShowsMedianAndQuartiles(t *testing.T) {
 	}
 }
 
+func TestAboutKeepsTwoDigits(t *testing.T) {
+	t.Parallel()
+	rounded := map[string]string{"4,602": "4,600", "707": "710", "245": "240", "63": "63", "5.59": "5.6", "4.05": "4"}
+	for figure, want := range rounded {
+		if got, err := about(figure); got != want || err != nil {
+			t.Errorf("about(%q) = %q, %v, want %q", figure, got, err, want)
+		}
+	}
+}
+
 func TestRenderRequiresEveryFigure(t *testing.T) {
 	t.Parallel()
 	for _, source := range []string{pageTemplate, planningTemplate} {
@@ -73,9 +83,8 @@ func TestWriteManualReplacesOnlyThePlanningFigures(t *testing.T) {
 
 func TestPlanningFiguresMatchTheirTemplate(t *testing.T) {
 	t.Parallel()
-	const figure = "FIGURE"
+	const figure = "770" // rounding leaves it as it is, and the template's text lacks it
 	p := newPage(io.Discard)
-	p.Machine = figure
 	for _, name := range regexp.MustCompile(`\$f\.(\w+)`).FindAllStringSubmatch(planningTemplate, -1) {
 		p.Figures[name[1]] = figure
 	}
