@@ -202,7 +202,7 @@ func (b *backend) directoryResponseData(mount, name string, cached store.CachedD
 		data["own_pods"] = b.cache.DirectoryPodAddresses(name)
 		data["audit_users"] = userFactsAnswer(b.cache.DirectoryAuditFacts(name).Users)
 
-		set := entry.ClientSecretAge().SetTime()
+		set := entry.SecretAge.SetTime()
 		addTimes(data, map[string]time.Time{
 			"client_secret_set_time":    set,
 			"client_secret_expiry_time": b.cache.DirectoryPolicy(entry).ClientSecretExpiry(set).Expiry,
@@ -233,7 +233,7 @@ func (b *backend) directoryResponseData(mount, name string, cached store.CachedD
 		"last_rotation_time":   entry.Rotation.LastRotation,
 		"last_success_time":    status.LastSuccess,
 		"held_since":           status.HeldSince,
-		"password_set_time":    entry.EffectivePasswordSetTime(),
+		"password_set_time":    entry.PasswordSetTime,
 		"password_expiry_time": ownUser.Expiry(),
 		"next_rotation_time":   ownUser.NextRotation(now),
 	})

@@ -84,7 +84,7 @@ func (r retireHandlers) invalidate(ctx context.Context, req request) (*logical.R
 
 	if snapshot, found := r.cache.Snapshot(req.name); found {
 		snapshot.Mount = shell.AnyMount
-		resets = append(resets, account.ClientSecretResetReports(snapshot, entry.FormerUsers(), options.SkipIfResetSince)...)
+		resets = append(resets, account.ClientSecretResetReports(snapshot, entry.Former, options.SkipIfResetSince)...)
 	}
 
 	incomplete := account.IncompleteResetMessages(resets)

@@ -244,7 +244,6 @@ func (w *Writer) movedDirectory(move store.MoveApproval, name string, old store.
 	change.Entry.URL = target.URL
 	change.Entry.CACert = target.CACert
 	change.Entry.Rotation = old.Rotation.AfterPodMove()
-	change.Entry.PasswordSetTime = old.EffectivePasswordSetTime()
 	return change, nil
 }
 
@@ -256,7 +255,7 @@ func (w *Writer) usersNewAtTargetURL(move store.MoveApproval, ref store.Referenc
 	}
 
 	if integration, ok := entry.(store.IntegrationEntry); ok {
-		for _, former := range integration.FormerUsers() {
+		for _, former := range integration.Former {
 			// A former standby counts too, because an invalidation may still log in as that user.
 			if former.ReplacedOnServerURL == "" {
 				users = append(users, former.Username)

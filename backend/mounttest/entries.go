@@ -62,7 +62,7 @@ func (m *Mount) MarkAsNewerVersion(key string) string {
 	var entry map[string]any
 	Must(m.T, json.Unmarshal([]byte(m.Stored()[key]), &entry))
 	if version, known := entry["storage_version"].(float64); !known || version > 4 {
-		m.T.Fatalf("%s has the storage version %v: docs/upgrade.md and this test speak of 4 at most", key, entry["storage_version"])
+		m.T.Fatalf("%s has the storage version %v: docs/contributors/design/storage.md and this test speak of 4 at most", key, entry["storage_version"])
 	}
 	entry["storage_version"] = 5
 	text, err := json.Marshal(entry)

@@ -30,7 +30,7 @@ const auditWorkers = 16
 
 // An auditEventEntry is stored under audit/ and the ID of its event:
 //
-//	{"storage_version": 1, "event": {"id": "2027-01-04/090000.000000000-0000000d-EBIRXV", "time": "2027-01-04T09:00:00Z",
+//	{"storage_version": 4, "event": {"id": "2027-01-04/090000.000000000-0000000d-EBIRXV", "time": "2027-01-04T09:00:00Z",
 //	 "kind": "rotation", "entry_type": "integration", "name": "gl", "actor": "engine", "result": "rotated", "account": "API_GL"}}
 type auditEventEntry struct {
 	storageHeader
@@ -39,7 +39,7 @@ type auditEventEntry struct {
 
 // An auditSinceEntry holds the time from which the audit record is complete, under audit_since:
 //
-//	{"storage_version": 1, "since": "2027-01-04T09:00:00Z"}
+//	{"storage_version": 4, "since": "2027-01-04T09:00:00Z"}
 type auditSinceEntry struct {
 	storageHeader
 	CompleteSince time.Time `json:"since"`

@@ -133,7 +133,7 @@ func changedFields(old, next storedStruct) []string {
 var internalFields = []string{
 	"storage_version", "audit", "id", "modified", "writes", "revision", "basis", "logged_in", "known_user", "own", "previous",
 	"previous_set", "candidates", "rotation", "credential_version", "became_current", "password_set_source", "no_password",
-	"connector_username", "strict_address", "standby", "retired_standby", "keys", "health", "pod",
+	"connector_username", "strict_address", "standby", "keys", "health", "pod",
 	"former_users", "invalidation", "logins_ended", "age", "pods", "client",
 }
 
@@ -163,8 +163,8 @@ func fieldValues(entry storedStruct) map[string]json.RawMessage {
 				"client_secret_set_time": clock.Stamp(c.SetTime),
 				"token_url":              c.DomainURL,
 				"scope":                  c.Scope,
-				// Report a new secret as a change of password too. The agent's audit export would otherwise take the new credential_version
-				// for a sign of missing events.
+				// Report a new secret as a change of password too. The stored events have that field, so the audit export goes by it, and
+				// would otherwise take the new credential_version for a sign of missing events.
 				"password": c.Secret.Reveal(),
 			}))
 		}

@@ -146,7 +146,7 @@ func (c *Cache) snapshotOf(name string, k CachedIntegration) account.Snapshot {
 	snapshot.DirectoryModifiedAt = directory.Modified
 	if directory.Kind == oracle.FusionDirectory {
 		policy := c.directoryPolicyLocked(directory)
-		snapshot.DirectoryPasswordExpiry = policy.ExpiryTimes(directory.EffectivePasswordSetTime())
+		snapshot.DirectoryPasswordExpiry = policy.ExpiryTimes(directory.PasswordSetTime)
 		snapshot.DirectoryModifiedAt = clock.Later(directory.Modified, policy.Modified)
 	}
 	if snapshot.AccessKind() == account.AccessBoth {

@@ -21,7 +21,7 @@ const directoryRetries = 1
 
 // DirectoryEntry is the stored form of a directory, under directory/NAME:
 //
-//	{"storage_version": 1, "id": "YAEJ", "basis": 2, "type": "fusion", "url": "https://pod.example", "user": "VAULT_ADMIN",
+//	{"storage_version": 4, "id": "YAEJ", "basis": 2, "type": "fusion", "url": "https://pod.example", "user": "VAULT_ADMIN",
 //	 "secret": "Current-1", "logged_in": true, "allowed_usernames": ["API_*"], "timeout": 30000000000, "writes": 4}
 type DirectoryEntry struct {
 	storageHeader
@@ -46,13 +46,13 @@ type DirectoryEntry struct {
 	Revision                 int64                `json:"writes"`
 
 	AllowedIntegrations []string  `json:"allowed_integrations,omitempty"` // patterns; an empty list allows all
-	PasswordSetTime     time.Time `json:"password_set_time,omitzero"`     // zero in older entries, so call EffectivePasswordSetTime instead
+	PasswordSetTime     time.Time `json:"password_set_time,omitzero"`     // zero for an identity domain
 	Policy              string    `json:"policy,omitempty"`               // the policy for the directory's own password, or empty
 	// BoundPodURLs lists the addresses of the pods that belong to an identity domain; at any other address, the directory sets passwords only if
-	// allowed_server_hosts lists it exactly. Pods is nil if an earlier release wrote the entry, and empty until a pod has accepted a login.
+	// allowed_server_hosts lists it exactly. It is nil if an earlier build wrote the entry, and empty until a pod has accepted a login.
 	// It may begin with NoFirstPod.
 	BoundPodURLs []string `json:"pods,omitzero"`
-	// SecretAge is the age of an identity domain's client secret. It is zero in older entries, so call ClientSecretAge instead.
+	// SecretAge is the age of an identity domain's client secret. It is zero for a fusion directory.
 	SecretAge account.AuditAge `json:"age,omitzero"`
 }
 
@@ -85,7 +85,7 @@ func (e DirectoryEntry) Passwords() PasswordsEntry {
 		PreviousSetAt:            e.PreviousSetAt,
 		Candidates:               e.Candidates,
 		PasswordGenerated:        e.PasswordGenerated,
-		PasswordSetTime:          e.EffectivePasswordSetTime(),
+		PasswordSetTime:          e.PasswordSetTime,
 		PasswordSetSource:        source,
 	}
 }
@@ -296,8 +296,8 @@ func (c *Cache) DirectoryStatus(mount, name string, k CachedDirectory, now time.
 		d.FrozenByPolicy = k.Entry.Policy
 	}
 	d.HoldsGeneratedPassword = k.Entry.HoldsGeneratedPassword()
-	d.PasswordExpiry = policy.ExpiryTimes(k.Entry.EffectivePasswordSetTime())
-	d.SecretExpiry = policy.ClientSecretExpiry(k.Entry.ClientSecretAge().SetTime())
+	d.PasswordExpiry = policy.ExpiryTimes(k.Entry.PasswordSetTime)
+	d.SecretExpiry = policy.ClientSecretExpiry(k.Entry.SecretAge.SetTime())
 	expired := !d.PasswordExpiry.Expiry.IsZero() && !now.Before(d.PasswordExpiry.Expiry)
 	d.PasswordsMayHaveEnded = account.NearPasswordLoginsEnd(end, expired, now) || len(c.integrationsWithLoginsEnded(d.URL)) > 0
 	return wording.DirectoryStatusOf(d, k.Health, c.LedgerOf(d.Account()), policy, now)
@@ -305,20 +305,6 @@ func (c *Cache) DirectoryStatus(mount, name string, k CachedDirectory, now time.
 
 func (c *Cache) integrationsUsingDirectory(directory string) []string {
 	return c.NamesWith(func(e IntegrationEntry) bool { return e.Directory == directory })
-}
-
-// EffectivePasswordSetTime returns when the password of a directory of type fusion was set, or zero for an identity domain. Earlier
-// releases did not store that time, so for their entries it returns the time of the last rotation or write.
-func (e DirectoryEntry) EffectivePasswordSetTime() time.Time {
-	switch {
-	case e.Kind != oracle.FusionDirectory:
-		return time.Time{}
-	case !e.PasswordSetTime.IsZero():
-		return e.PasswordSetTime
-	case e.PasswordGenerated && !e.Rotation.LastRotation.IsZero():
-		return e.Rotation.LastRotation
-	}
-	return e.Modified
 }
 
 // DirectoryPolicy returns the policy for a directory's own password. If none is set, it returns the default with rotation off.
@@ -357,8 +343,8 @@ func (c *Cache) DirectorySnapshot(name string, k CachedDirectory) account.Snapsh
 			Rotation:           state,
 			NoAutoRotate:       entry.Policy == "",
 			Policy:             entry.Policy,
-			PasswordSetAt:      entry.EffectivePasswordSetTime(),
-			CredentialStoredAt: entry.EffectivePasswordSetTime(),
+			PasswordSetAt:      entry.PasswordSetTime,
+			CredentialStoredAt: entry.PasswordSetTime,
 		},
 		Policy:      c.DirectoryPolicy(entry),
 		Ledger:      c.LedgerOf(entry.Account()),

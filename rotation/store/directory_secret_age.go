@@ -13,17 +13,8 @@ import (
 // The client secret of a directory has an account.AuditAge, like that of an integration. It has no second date that a write could reset, so
 // the status and the audit count from the same time.
 
-// ClientSecretAge returns the age of an identity domain's client secret, or zero for a fusion directory. Earlier releases stored no age. For
-// their entries, it is only known that the secret was there at the last write.
-func (e DirectoryEntry) ClientSecretAge() account.AuditAge {
-	switch {
-	case e.Kind != oracle.IdentityDomain:
-		return account.AuditAge{}
-	case e.SecretAge.FirstStoredAt.IsZero():
-		return account.AuditAge{FirstStoredAt: e.Modified, Source: SetAssumed}
-	}
-	return e.SecretAge
-}
+// ClientSecretAge returns the age of an identity domain's client secret, or zero for a fusion directory.
+func (e DirectoryEntry) ClientSecretAge() account.AuditAge { return e.SecretAge }
 
 // SameClientSecret reports whether both entries hold the same secret of the same client, at whatever address.
 func (e DirectoryEntry) SameClientSecret(other DirectoryEntry) bool {
@@ -50,7 +41,7 @@ func (s *Store) RecallDirectorySecretAge(ctx context.Context, old, next Director
 			return account.AuditAge{}, err
 		}
 		if next.SameClientSecret(other) {
-			age = other.ClientSecretAge()
+			age = other.SecretAge
 		}
 	}
 
@@ -65,7 +56,7 @@ func (s *Store) directorySecretRemovedByWrite(ctx context.Context, old, next *Di
 	if old.Kind != oracle.IdentityDomain || old.SameClientSecret(*next) {
 		return nil, nil
 	}
-	return s.passwordsRemovedByWrite(ctx, []passwordWithAge{{new(old.Passwords()), old.ClientSecretAge()}}, &IntegrationEntry{})
+	return s.passwordsRemovedByWrite(ctx, []passwordWithAge{{new(old.Passwords()), old.SecretAge}}, &IntegrationEntry{})
 }
 
 // DirectoryAuditFacts returns what the audit knows about a directory's client secret and its limit, or zero if it has no client secret.
@@ -76,7 +67,7 @@ func (c *Cache) DirectoryAuditFacts(name string) account.PasswordAuditFacts {
 		return account.PasswordAuditFacts{}
 	}
 
-	age := entry.ClientSecretAge()
+	age := entry.SecretAge
 	limit := int64(c.DirectoryPolicy(entry).ClientSecretMaxAge / time.Second)
 	worked := cached.Health.LoginRevision == entry.LoginRevision && !cached.Health.LastSuccess.IsZero()
 	return account.PasswordAuditFacts{

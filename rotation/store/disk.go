@@ -30,7 +30,7 @@ type jsonStorage struct {
 	unreadable *unreadableKeys
 }
 
-// get reads an entry into target and reports whether it exists.
+// get reads an entry into target, in today's shape, and reports whether it exists.
 func (s jsonStorage) get(ctx context.Context, key string, target storedStruct) (bool, error) {
 	entry, err := s.read(ctx, key)
 	if err != nil {
@@ -46,11 +46,13 @@ func (s jsonStorage) get(ctx context.Context, key string, target storedStruct) (
 		return false, fmt.Errorf("read %s from storage: %w", keyDisplayName(key), err)
 	}
 
-	if found := target.storedHeader().StorageVersion; found > maxStorageVersion {
+	if found := target.storedHeader().StorageVersion; found > storageVersion {
 		return false, fmt.Errorf("read %s from storage: "+
 			"it was written by a later version of the engine (storage version %d, this one knows %d); upgrade the plugin",
-			keyDisplayName(key), found, maxStorageVersion)
+			keyDisplayName(key), found, storageVersion)
 	}
+
+	migrate(target)
 	return true, nil
 }
 
@@ -67,11 +69,7 @@ func (s jsonStorage) put(ctx context.Context, key string, value storedStruct) er
 		return fmt.Errorf("write %s to storage: %w", keyDisplayName(key), bad.err())
 	}
 
-	value.storedHeader().StorageVersion = passwordStorageVersion
-	if later, is := value.(interface{ minVersion() int }); is {
-		value.storedHeader().StorageVersion = later.minVersion()
-	}
-
+	value.storedHeader().StorageVersion = storageVersion
 	entry, err := logical.StorageEntryJSON(key, value)
 	if err != nil {
 		return fmt.Errorf("encode %s for storage: %w", keyDisplayName(key), err)

@@ -18,7 +18,7 @@ import (
 // A formerPasswordAgeEntry holds the age of a password that was removed from an integration. Its key is former_password/ followed by the
 // password's fingerprint:
 //
-//	{"storage_version": 1, "age": {"held_since": "2026-12-05T09:00:00Z", "source": "engine"},
+//	{"storage_version": 4, "age": {"held_since": "2026-12-05T09:00:00Z", "source": "engine"},
 //	 "event_id": "2027-01-04/090000.000000000-0000000d-EBIRXV"}
 type formerPasswordAgeEntry struct {
 	storageHeader

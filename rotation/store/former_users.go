@@ -10,18 +10,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// FormerUsers returns the users that have left the integration. Earlier releases remembered only the standby of a retired pair.
-func (e IntegrationEntry) FormerUsers() []account.FormerUser {
-	users := slices.Clone(e.Former)
-	if e.LegacyFormerStandbyUser != "" {
-		users = append(users, account.FormerUser{Username: e.LegacyFormerStandbyUser, RemovedAt: e.Modified})
-	}
-	return users
-}
-
 // FormerUsernames returns the sorted names of the former users.
 func (e IntegrationEntry) FormerUsernames() (names []string) {
-	for _, user := range e.FormerUsers() {
+	for _, user := range e.Former {
 		names = append(names, user.Username)
 	}
 	slices.Sort(names)
@@ -30,7 +21,7 @@ func (e IntegrationEntry) FormerUsernames() (names []string) {
 
 // FormerAccounts returns the accounts of the former users.
 func (e IntegrationEntry) FormerAccounts() (accounts []account.ID) {
-	for _, user := range e.FormerUsers() {
+	for _, user := range e.Former {
 		accounts = append(accounts, e.accountOf(user))
 	}
 	return accounts
@@ -49,7 +40,7 @@ func (e IntegrationEntry) PasswordRetired() bool { return e.NoPassword && e.Logi
 func WithFormerUsers(old, next IntegrationEntry, now time.Time) IntegrationEntry {
 	// List every user whose password applications may have read: the former users, and the accounts of old. ReplacedOnServerURL marks a
 	// user that may belong to somebody else, so that the engine does not reset its password.
-	users := old.FormerUsers()
+	users := slices.Clone(old.Former)
 	existed := old.ID != ""
 	retiredMayWork := old.PasswordRetired() && !old.OldPasswordsInvalidated && !old.PasswordResetWaived
 	if existed && (!old.NoPassword || retiredMayWork) {
@@ -70,7 +61,6 @@ func WithFormerUsers(old, next IntegrationEntry, now time.Time) IntegrationEntry
 
 	// The listed users that next no longer has become its former users.
 	next.Former = nil
-	next.LegacyFormerStandbyUser = ""
 	for _, user := range users {
 		if next.accountOf(user) != old.accountOf(user) { // the write changes the pod, but this user belongs to the old one
 			user.ReplacedOnServerURL = old.ServerURL
@@ -132,7 +122,7 @@ func (c *Cache) ListPasswordResetTargets(name string, entry IntegrationEntry) (t
 		})
 	}
 
-	for _, user := range entry.FormerUsers() {
+	for _, user := range entry.Former {
 		if !user.IsOAuthClient {
 			targets = append(targets, account.PasswordResetTarget{FormerUser: user, UsedByOtherEntry: c.usedByOther(entry.accountOf(user), name)})
 		}
@@ -253,8 +243,6 @@ func (s *Store) editIntegration(
 		}
 
 		entry := stored.Clone()
-		entry.Former = entry.FormerUsers() // merges in LegacyFormerStandbyUser from earlier releases, so that edit sees all former users in one list
-		entry.LegacyFormerStandbyUser = ""
 		entry.Revision++
 		if err := edit(&entry); err != nil {
 			return err

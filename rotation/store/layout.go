@@ -14,15 +14,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// The versions of the storage format. Each entry is written with the lowest version possible, so that earlier releases can read it.
-const (
-	passwordStorageVersion     = 1
-	signerStorageVersion       = 2 // signers, and integrations that have one
-	disableFlagsStorageVersion = 3 // entries with disabled=true or auto_rotate=false, which earlier releases would ignore
-	clientSecretStorageVersion = 4 // integrations with a client secret, for which earlier releases would look for a signer
-
-	maxStorageVersion = clientSecretStorageVersion // the highest format that this release opens
-)
+// storageVersion is the format in which every entry is written. Entries of earlier formats open too, and those of later ones are refused.
+const storageVersion = 4
 
 // The keys and key prefixes of the mount's storage. The list is complete.
 const (
@@ -59,7 +52,7 @@ type storedStruct interface{ storedHeader() *storageHeader }
 
 // Config holds the settings of the mount. It is stored under config:
 //
-//	{"storage_version": 1, "allowed_hosts": ["*.oraclecloud.com"], "password_end_date": "2027-03-31",
+//	{"storage_version": 4, "allowed_hosts": ["*.oraclecloud.com"], "password_end_date": "2027-03-31",
 //	 "max_concurrent_checks": 16, "max_concurrent_checks_per_host": 4, "disable_automated_sweep": false}
 type Config struct {
 	storageHeader
@@ -75,7 +68,7 @@ type Config struct {
 
 // A policyEntry is stored under policy/NAME:
 //
-//	{"storage_version": 1, "policy": {"check_period": 3600000000000, "login_failure_budget": 2, "password_length": 24}}
+//	{"storage_version": 4, "policy": {"check_period": 3600000000000, "login_failure_budget": 2, "password_length": 24}}
 type policyEntry struct {
 	storageHeader
 	Policy account.Policy `json:"policy"`
@@ -84,7 +77,7 @@ type policyEntry struct {
 // IntegrationEntry is the stored form of an integration, under integration/NAME. All its passwords change in one write. In this
 // sample, a rotation is running. "basis" is the login revision, "step" the revision of the rotation state, and "turn" its progress:
 //
-//	{"storage_version": 1, "id": "MW4O", "server_url": "https://pod.example", "username": "API_GL",
+//	{"storage_version": 4, "id": "MW4O", "server_url": "https://pod.example", "username": "API_GL",
 //	 "password": "Current-1", "logged_in": true, "known_user": true, "previous": "Older-1", "basis": 3,
 //	 "candidates": [{"password": "Unanswered-1", "deadline": "2027-01-04T08:00:00Z", "own": true}],
 //	 "rotation": {"step": 4, "basis_made": 3, "turn": {"phase": "sent", "password": "Next-1", "sends": 1, "by": "engine"}},
@@ -120,8 +113,7 @@ type IntegrationEntry struct {
 	Disabled      bool      `json:"disabled,omitempty"`
 	NoAutoRotate  bool      `json:"no_auto_rotate,omitempty"`
 	Modified      time.Time `json:"modified"`
-	// Former lists the users that were removed from the integration. Read it through FormerUsers, which adds LegacyFormerStandbyUser, the removed
-	// standby user that only earlier releases stored.
+	// Former lists the users that were removed from the integration. LegacyFormerStandbyUser is only for migrate, which moves it there.
 	Former                  []account.FormerUser `json:"former_users,omitempty"`
 	LegacyFormerStandbyUser string               `json:"retired_standby,omitempty"`
 	// The next four fields apply to an integration without a password. LastInvalidation is the last reset of its user's password.
@@ -142,7 +134,7 @@ type IntegrationEntry struct {
 // A recordEntry holds the results of an integration's checks, under record/NAME. In this sample, "of" is the credential that the results
 // apply to, "slot" the time of the next scheduled check, and "shown" the reported state:
 //
-//	{"storage_version": 1,
+//	{"storage_version": 4,
 //	 "record": {"of": {"integration_id": "MW4O", "basis": 3}, "login": "accepted", "last_check": "2027-01-04T09:00:00Z",
 //	  "modules": [{"module": "GL", "result": "accessible", "http_status": 200}],
 //	  "slot": "2027-01-04T10:00:00Z", "slot_key": "period 1h0m0s", "shown": {"state": "ok", "reason": "logged_in", "seq": 1}},
@@ -177,7 +169,7 @@ func (e recordEntry) results() cachedRecordEntry {
 
 // A historyEntry holds the events that precede those of the recordEntry, under history/NAME:
 //
-//	{"storage_version": 1, "history": {"integration_id": "MW4O", "events": [{"seq": 1, "kind": "write", "reason": "logged_in"}]}}
+//	{"storage_version": 4, "history": {"integration_id": "MW4O", "events": [{"seq": 1, "kind": "write", "reason": "logged_in"}]}}
 type historyEntry struct {
 	storageHeader
 	History account.History `json:"history"`
@@ -185,7 +177,7 @@ type historyEntry struct {
 
 // A directoryHealthEntry holds the result of a directory's last use, under health/NAME:
 //
-//	{"storage_version": 1, "directory_id": "YAEJ", "health": {"basis": 2, "state": "ok", "since": "2027-01-04T09:00:00Z"}}
+//	{"storage_version": 4, "directory_id": "YAEJ", "health": {"basis": 2, "state": "ok", "since": "2027-01-04T09:00:00Z"}}
 type directoryHealthEntry struct {
 	storageHeader
 	DirectoryID string                  `json:"directory_id"`
@@ -196,7 +188,7 @@ type directoryHealthEntry struct {
 // means that a ping must precede the next login, "logged_in" is the fingerprint of the last accepted password, "generation" the ledger's
 // revision, and "sighting" the result of the last directory lookup:
 //
-//	{"storage_version": 1, "account": "api_gl@pod.example", "ledger": {
+//	{"storage_version": 4, "account": "api_gl@pod.example", "ledger": {
 //	 "charges": [{"id": "K7QD", "for": {"integration_id": "MW4O", "basis": 3}, "by": "engine", "state": "unanswered"}],
 //	 "knock": true, "logged_in": "8e34", "generation": 3, "counts": true,
 //	 "sighting": {"directory": "YAEJ", "generation": 3, "view": {"found": "yes", "locked": "no", "login_attempts": 0}}}}
@@ -221,19 +213,6 @@ func (e IntegrationEntry) withoutSecretsOrAudit() IntegrationEntry {
 	e.ProxyPassword = secret.Stored{}
 	e.Audit = nil
 	return e
-}
-
-// minVersion returns the lowest storage version that can represent the entry.
-func (e *IntegrationEntry) minVersion() int {
-	switch {
-	case e.Client != nil:
-		return clientSecretStorageVersion
-	case e.Disabled || e.NoAutoRotate:
-		return disableFlagsStorageVersion
-	case e.Signer != "" || e.NoPassword:
-		return signerStorageVersion
-	}
-	return passwordStorageVersion
 }
 
 // Login returns the stored user name and password.

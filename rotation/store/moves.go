@@ -21,7 +21,7 @@ const MoveLifetime = 7 * account.Day
 // A MoveApproval is an administrator's permission to change a pod's URL or CA certificate while still using the stored passwords. It is stored
 // under move/NAME:
 //
-//	{"storage_version": 1, "id": "P2XA", "server_url": "https://pod.example", "new_server_url": "https://new.example",
+//	{"storage_version": 4, "id": "P2XA", "server_url": "https://pod.example", "new_server_url": "https://new.example",
 //	 "expiry_time": "2027-01-04T09:00:00Z"}
 type MoveApproval struct {
 	storageHeader
@@ -95,7 +95,7 @@ type endedMoveApproval struct {
 
 // An endedMoveApprovalsEntry holds the targets of earlier approvals with one name, under move_target/NAME:
 //
-//	{"storage_version": 1, "targets": [{"new_server_url": "https://new.example", "end_time": "2027-01-04T09:00:00Z"}]}
+//	{"storage_version": 4, "targets": [{"new_server_url": "https://new.example", "end_time": "2027-01-04T09:00:00Z"}]}
 type endedMoveApprovalsEntry struct {
 	storageHeader
 	Targets []endedMoveApproval `json:"targets"`

@@ -1,7 +1,6 @@
 package store
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -221,28 +220,10 @@ func (s *Store) ageNeedsDirectoryDate(entry *IntegrationEntry, p *PasswordsEntry
 // ageOf returns the age of one of the entry's passwords, as far as the entry itself shows it.
 func (e *IntegrationEntry) ageOf(p *PasswordsEntry) account.AuditAge {
 	invalidated := e.OldPasswordsInvalidated || e.LastInvalidation.Result == account.ResultVerified
-	neverHeld := e.NoPassword && !e.PasswordRetired()
-	switch {
-	case invalidated || e.PasswordResetWaived:
+	if invalidated || e.PasswordResetWaived {
 		return account.AuditAge{NoValidPassword: e.PasswordRetired()}
-	case p.Age != account.AuditAge{} || neverHeld:
-		return p.Age
 	}
-	return e.estimatedAgeOf(p)
-}
-
-// estimatedAgeOf derives a password's age from the entry's other times. Earlier releases stored no age.
-func (e *IntegrationEntry) estimatedAgeOf(p *PasswordsEntry) account.AuditAge {
-	heldSince := cmp.Or(e.CredentialStoredAt, e.Modified)
-	switch {
-	case e.NoPassword:
-		return account.AuditAge{FirstStoredAt: heldSince, Source: SetAssumed}
-	case p == e.Standby && p.PasswordSetSource == SetByOperator:
-		heldSince = e.Modified // an upper bound: the password was stored by the last write or an earlier one
-	case p == e.Standby:
-		heldSince = p.PasswordSetTime // this time did not come from an operator, but from the engine's clock
-	}
-	return account.AuditAge{FirstStoredAt: heldSince}.WithDate(p.PasswordSetTime, p.PasswordSetSource, e.Modified)
+	return p.Age
 }
 
 // observedAgeOf returns the age of one of the entry's passwords, like ageOf, and adds the date that the directory last showed for it. The

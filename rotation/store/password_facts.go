@@ -56,6 +56,7 @@ func passwordFacts(c *Cache, name string) account.PasswordAuditFacts {
 		return facts
 	}
 
+	// The facts also have one date for the whole integration. Early events have only that date, so every event has it in one place.
 	// A pair is as old as its older password. If the age of either is only assumed, so is that of the pair.
 	for _, user := range facts.Users {
 		if facts.SetTime.IsZero() || user.SetTime.Before(facts.SetTime) {

@@ -22,7 +22,7 @@ type PasswordsEntry struct {
 	PasswordSetTime          time.Time        `json:"password_set_time"`
 	PasswordSetSource        string           `json:"password_set_source"`
 
-	Age account.AuditAge `json:"age,omitzero"` // the password's age for the audit, which only assignPasswordAges sets
+	Age account.AuditAge `json:"age,omitzero"` // the password's age for the audit, which only assignPasswordAges changes
 }
 
 type candidateEntry struct {

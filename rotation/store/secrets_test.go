@@ -13,13 +13,13 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// entriesWithSecrets has each kind of entry that holds secrets, as released versions store it. SECRET and ZERO stand for a secret and a time.
+// entriesWithSecrets has each kind of entry that holds secrets, as it is stored. SECRET and ZERO stand for a secret and a time.
 var entriesWithSecrets = map[string]struct {
 	kind EntryKind
 	json string
 }{
 	"a pair": {KindIntegration, `
-		{"storage_version":1,"id":"","server_url":"","username":"","password":SECRET,"previous":SECRET,
+		{"storage_version":4,"id":"","server_url":"","username":"","password":SECRET,"previous":SECRET,
 		"candidates":[{"password":SECRET,"deadline":ZERO}],"basis":0,"password_set_time":ZERO,"password_set_source":"",
 		"standby":{"username":"","password":SECRET,"previous":SECRET,"candidates":[{"password":SECRET,"deadline":ZERO}],"basis":0,
 		"password_set_time":ZERO,"password_set_source":""},"rotation":{"turn":{"phase":"sent","begun":ZERO,"by":"","actor":"",
@@ -31,18 +31,18 @@ var entriesWithSecrets = map[string]struct {
 		"policy":"","client":{"revision":"","secret":SECRET,"url":"","scope":"","set_time":ZERO,"set_source":""},"modified":ZERO,
 		"writes":0}`},
 	"an integration without secrets": {KindIntegration, `
-		{"storage_version":1,"id":"","server_url":"","username":"","password":"","basis":0,"password_set_time":ZERO,
+		{"storage_version":4,"id":"","server_url":"","username":"","password":"","basis":0,"password_set_time":ZERO,
 		"password_set_source":"","rotation":{"turn":{"phase":"sent","begun":ZERO,"by":"","actor":""}},"credential_version":0,
 		"became_current":ZERO,"timeout":0,"retry_attempts":0,"modules":null,"policy":"","modified":ZERO,"writes":0}`},
 	"a directory": {KindDirectory, `
-		{"storage_version":1,"id":"","basis":0,"type":"","url":"","user":"","secret":SECRET,"previous":SECRET,
+		{"storage_version":4,"id":"","basis":0,"type":"","url":"","user":"","secret":SECRET,"previous":SECRET,
 		"candidates":[{"password":SECRET,"deadline":ZERO}],"rotation":{"turn":{"phase":"sent","begun":ZERO,"by":"","actor":"",
 		"password":SECRET}},"allowed_usernames":null,"timeout":0,"modified":ZERO,"writes":0}`},
 	"a directory without secrets": {KindDirectory, `
-		{"storage_version":1,"id":"","basis":0,"type":"","url":"","user":"","secret":"","allowed_usernames":null,"timeout":0,
+		{"storage_version":4,"id":"","basis":0,"type":"","url":"","user":"","secret":"","allowed_usernames":null,"timeout":0,
 		"modified":ZERO,"writes":0}`},
 	"a signer": {KindSigner, `
-		{"storage_version":2,"signer":{"id":"","revision":0,"url":"","audience":"","allowed_usernames":null,
+		{"storage_version":4,"signer":{"id":"","revision":0,"url":"","audience":"","allowed_usernames":null,
 		"allowed_server_hosts":null,"token_ttl":0,"certificate_ttl":0,"renew_before":0},"keys":[{"alias":"","phase":"","sha256":"",
 		"not_after":ZERO,"certificate":"","private":SECRET},{"alias":"","phase":"","sha256":"","not_after":ZERO,"certificate":""}],
 		"timeout":0,"modified":ZERO,"writes":0}`},

@@ -16,7 +16,7 @@ import (
 
 // SignerEntry is the stored form of a signer and its keys, under signer/NAME:
 //
-//	{"storage_version": 2, "writes": 3,
+//	{"storage_version": 4, "writes": 3,
 //	 "signer": {"id": "FDKO", "url": "https://domain.example", "client_id": "app-0a1b2c", "health": {"state": "ok"}},
 //	 "keys": [{"alias": "vault-fin-7ldzbf2g", "phase": "current", "not_after": "2028-01-04T09:00:00Z",
 //	  "certificate": "MIIC", "private": "MIIE"}]}
@@ -35,13 +35,6 @@ type SigningKey struct {
 	account.SigningKey
 	CertificateBase64 string        `json:"certificate"`      // DER in Base64
 	Private           secret.Stored `json:"private,omitzero"` // PKCS #8 in Base64
-}
-
-func (e *SignerEntry) minVersion() int {
-	if e.Signer.Disabled {
-		return disableFlagsStorageVersion
-	}
-	return signerStorageVersion
 }
 
 // ToAccount converts the entry to its type in package account.

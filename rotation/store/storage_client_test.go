@@ -1,14 +1,12 @@
 package store_test
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
-	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
 // Storage format 4 adds client secrets. In the golden copy, gl has moved from a password to a secret, which was regenerated 360 days ago.
@@ -31,26 +29,4 @@ func TestStorageOfFormat4Opens(t *testing.T) {
 	mounttest.AssertFields(t, "the secret that has left", m.Put("retire/left/invalidate", nil).Data, map[string]any{"complete": false})
 	earlier := map[string]any{"client_secret": "idcscs-earlier", "verify_connection": false}
 	m.RefusedAs(usererror.TokenDenied, logical.PatchOperation, "integrations/gl", earlier)
-}
-
-func TestOnlyClientSecretsNeedFormat4(t *testing.T) {
-	t.Parallel()
-	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
-	assertFormat4 := func(want string) {
-		t.Helper()
-		for key, text := range m.Stored() {
-			if got := strings.Contains(text, `"storage_version":4`); got != (key == want) {
-				t.Errorf("%s is %.40s", key, text)
-			}
-		}
-	}
-
-	m.Put("policies/default", map[string]any{"client_secret_max_age": "365d"})
-	m.AddOAuthClient(mounttest.OAuthID, mounttest.OAuthSecret)
-	m.Put("integrations/ap", m.OAuthFields(nil))
-	m.Put("check/ap", nil)
-	assertFormat4("integration/ap")
-
-	m.Patch("integrations/ap", map[string]any{"signer": "fin", "client_secret": nil})
-	assertFormat4("")
 }

@@ -4,7 +4,6 @@ import (
 	"crypto/rand"
 	"crypto/x509"
 	"encoding/json"
-	"strings"
 	"testing"
 	"time"
 
@@ -87,41 +86,4 @@ func TestStorageOfFormat2Opens(t *testing.T) {
 
 	m.Restart()
 	m.Read("token/ap")
-}
-
-// A mount that has only passwords can be opened by a release that knows only format 1, whatever was done with it. So can a mount whose
-// last signer was deleted.
-func TestPasswordsStayInFormat1(t *testing.T) {
-	t.Parallel()
-	assertFormat1 := func(m *mounttest.Mount, what string) {
-		t.Helper()
-		for key, text := range m.Stored() {
-			var entry map[string]any
-			if json.Unmarshal([]byte(text), &entry) == nil && entry["storage_version"] != 1.0 {
-				t.Errorf("%s: %s is of version %v", what, key, entry["storage_version"])
-			}
-		}
-	}
-
-	for _, w := range mounttest.RotationModes() {
-		m := mounttest.NewRotatingMount(t, w, oraclesim.Switches{})
-		m.Put("policies/p", map[string]any{"check_period": "2h"})
-		m.Rotate()
-		m.Check()
-		mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Somebody-Elses-1"))
-		m.Check()
-		assertFormat1(m, string(w))
-	}
-
-	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
-	m.Patch("integrations/gl", map[string]any{"signer": "fin"})
-	for key, text := range m.Stored() {
-		if later := strings.HasPrefix(key, "signer/") || strings.HasPrefix(key, "integration/"); later != strings.Contains(text, `"storage_version":2`) {
-			t.Errorf("with a signer %s is %.40s", key, text)
-		}
-	}
-
-	m.Patch("integrations/gl", map[string]any{"signer": nil})
-	m.Delete("signers/fin")
-	assertFormat1(m, "after the last signer")
 }

@@ -1,0 +1,66 @@
+package store
+
+import (
+	"cmp"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// migrate gives an entry that an earlier build stored today's shape. It goes by the entry's fields, because they were added without a new
+// storage version. Every read migrates, also that of the entry which a write replaces, so the audit record shows no migration as a change.
+//
+// docs/contributors/design/storage.md lists the old shapes that the entry alone does not decide.
+func migrate(entry storedStruct) {
+	switch e := entry.(type) {
+	case *IntegrationEntry:
+		migrateIntegration(e)
+	case *DirectoryEntry:
+		migrateDirectory(e)
+	}
+}
+
+func migrateIntegration(e *IntegrationEntry) {
+	// The standby of a retired pair was the only former user to be remembered.
+	if e.LegacyFormerStandbyUser != "" {
+		e.Former = append(e.Former, account.FormerUser{Username: e.LegacyFormerStandbyUser, RemovedAt: e.Modified})
+		e.LegacyFormerStandbyUser = ""
+	}
+
+	// Passwords had no age. An integration that has never held a password still has none.
+	neverHeld := e.NoPassword && !e.PasswordRetired()
+	for _, p := range e.passwords() {
+		if p.Age == (account.AuditAge{}) && !neverHeld {
+			p.Age = e.estimatedAgeOf(p)
+		}
+	}
+}
+
+// estimatedAgeOf derives a password's age from the entry's other times.
+func (e *IntegrationEntry) estimatedAgeOf(p *PasswordsEntry) account.AuditAge {
+	heldSince := cmp.Or(e.CredentialStoredAt, e.Modified)
+	switch {
+	case e.NoPassword:
+		return account.AuditAge{FirstStoredAt: heldSince, Source: SetAssumed}
+	case p == e.Standby && p.PasswordSetSource == SetByOperator:
+		heldSince = e.Modified // an upper bound: the password was stored by the last write or an earlier one
+	case p == e.Standby:
+		heldSince = p.PasswordSetTime // this time did not come from an operator, but from the engine's clock
+	}
+	return account.AuditAge{FirstStoredAt: heldSince}.WithDate(p.PasswordSetTime, p.PasswordSetSource, e.Modified)
+}
+
+func migrateDirectory(e *DirectoryEntry) {
+	// A password had no date. It is from the last rotation, or was there at the last write.
+	if e.Kind == oracle.FusionDirectory && e.PasswordSetTime.IsZero() {
+		e.PasswordSetTime = e.Modified
+		if e.PasswordGenerated && !e.Rotation.LastRotation.IsZero() {
+			e.PasswordSetTime = e.Rotation.LastRotation
+		}
+	}
+
+	// A client secret had no age. It is only known that it was there at the last write.
+	if e.Kind == oracle.IdentityDomain && e.SecretAge.FirstStoredAt.IsZero() {
+		e.SecretAge = account.AuditAge{FirstStoredAt: e.Modified, Source: SetAssumed}
+	}
+}
