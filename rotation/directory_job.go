@@ -54,15 +54,10 @@ func (e *Engine) directoryJobSchedule(name string, now time.Time) (sweep.JobSche
 }
 
 // sweepDirectory runs a directory's due check or rotation.
-func (e *Engine) sweepDirectory(ctx context.Context, name string, result sweep.Result, permit sweep.Permit) sweep.Result {
-	if err := permit.Take(ctx); err != nil {
-		result.Reason = string(lockout.DenyInFlight)
-		return result
-	}
-
+func (e *Engine) sweepDirectory(ctx context.Context, name string) (sweep.Result, error) {
 	action, due := e.nextDirectoryAction(name, clock.Now())
 	if !isDue(due, clock.Now()) {
-		return result
+		return skipped(""), nil
 	}
 
 	ctx, cancel := e.jobs.RotationContext(ctx)
@@ -90,15 +85,12 @@ func (e *Engine) sweepDirectory(ctx context.Context, name string, result sweep.R
 	default:
 		options.Precondition = e.requireRotationDue
 		if _, err = e.rotator.Rotate(ctx, owner, options); errors.Is(err, errNotDue) {
-			return result
+			return skipped(""), nil
 		}
 	}
 
-	result.Action = action
-	if err != nil && !errors.Is(err, ErrRunning) && !errors.Is(err, store.ErrConcurrentChange) {
-		result.Failed = true
-		result.Reason = "storage"
-		e.vault.Logger().Error("directory rotation or check stopped by an internal error", "directory", name, "error", err)
+	if errors.Is(err, ErrRunning) || errors.Is(err, store.ErrConcurrentChange) { // somebody else is changing the password
+		err = nil
 	}
-	return result
+	return sweep.Result{Action: action}, err
 }

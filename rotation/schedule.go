@@ -9,6 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 	"vault-plugin-secrets-oracle-financials/rotation/sweep"
 	"vault-plugin-secrets-oracle-financials/rotation/tokens"
@@ -24,52 +25,69 @@ const (
 // isDue reports whether the time for some work has come. A zero time means that there is no such work.
 func isDue(at, now time.Time) bool { return !at.IsZero() && !at.After(now) }
 
-// RunJob implements sweep.JobRunner. It runs the check or rotation that is due, or else stores a state change such as an expiry.
-func (e *Engine) RunJob(ctx context.Context, name string, permit sweep.Permit) sweep.Result {
-	result := sweep.Result{Name: name, Action: account.ActionSkip}
-	if err := e.cache.Load(ctx); err != nil {
-		e.vault.Logger().Error("sweep failed to load the mount from storage", "integration", name, "error", err)
+// RunJob implements sweep.JobRunner. It runs the work that is due for the integration, directory or signer with this label.
+func (e *Engine) RunJob(ctx context.Context, label string, permit sweep.Permit) sweep.Result {
+	ref := store.ParseLabel(label)
+	result, err := e.runDueWork(ctx, ref, permit)
+	result.Name = label
+
+	switch {
+	case err == nil:
+	case usererror.CodeOf(err) == usererror.NotFound: // somebody deleted the entry during the job
+		result.Action = account.ActionSkip
+		result.Reason = "deleted"
+	default:
 		result.Failed = true
-		result.Reason = "storage"
-		return result
+		result.Reason = ""
+		if store.StorageFailed(err) {
+			result.Reason = "storage"
+		}
+		e.vault.Logger().Error("scheduled job failed", ref.Noun(), ref.Name, "error", err)
+	}
+	return result
+}
+
+func (e *Engine) runDueWork(ctx context.Context, ref store.Reference, permit sweep.Permit) (sweep.Result, error) {
+	if err := e.cache.Load(ctx); err != nil {
+		return skipped(""), err
+	}
+	if ref.Kind == store.KindIntegration {
+		return e.sweepIntegration(ctx, ref.Name, permit)
 	}
 
-	// The scheduler identifies each entry by a label, which encodes its kind and name. An integration's label is just its name.
-	ref := store.ParseLabel(name)
+	if permit.Take(ctx) != nil {
+		return skipped(string(lockout.DenyInFlight)), nil //nolint:nilerr // the job stays due
+	}
 	if ref.Kind == store.KindDirectory {
-		return e.sweepDirectory(ctx, ref.Name, result, permit)
+		return e.sweepDirectory(ctx, ref.Name)
 	}
-	if ref.Kind == store.KindSigner {
-		return e.sweepSigner(ctx, ref.Name, result, permit)
-	}
+	return e.sweepSigner(ctx, ref.Name)
+}
 
+func skipped(reason string) sweep.Result {
+	return sweep.Result{Action: account.ActionSkip, Reason: reason}
+}
+
+// sweepIntegration runs the check or rotation that is due, or else stores a state change such as an expiry.
+func (e *Engine) sweepIntegration(ctx context.Context, name string, permit sweep.Permit) (sweep.Result, error) {
 	snapshot, found := e.cache.Snapshot(name)
 	if !found {
-		result.Reason = "deleted"
-		return result
+		return skipped("deleted"), nil
 	}
 
 	now := clock.Now()
-	var err error
 	switch action, due := snapshot.NextSweepAction(now); {
 	case snapshot.Unreadable != nil:
-		result.Reason = string(account.ReasonStorageUnreadable)
+		return skipped(string(account.ReasonStorageUnreadable)), nil
 	case !isDue(due, now):
-		err = e.saveReportedState(ctx, name, now)
+		return skipped(""), e.saveReportedState(ctx, name, now)
 	case action == account.ActionRotate:
-		result, err = e.sweepRotation(ctx, result, permit)
-	default:
-		var decision lockout.Decision
-		decision, err = e.Check(ctx, CheckRequest{Name: name, Trigger: TriggerSchedule, Actor: account.ActorEngine, Permit: permit})
-		result = e.checkResult(name, decision)
+		result, err := e.sweepRotation(ctx, name, permit)
+		return e.withState(name, result), err
 	}
 
-	if err != nil {
-		result.Failed = true
-		result.Reason = "storage"
-		e.vault.Logger().Error("sweep failed to store its result", "integration", name, "error", err)
-	}
-	return result
+	decision, err := e.Check(ctx, CheckRequest{Name: name, Trigger: TriggerSchedule, Actor: account.ActorEngine, Permit: permit})
+	return e.withState(name, e.checkResult(name, decision)), err
 }
 
 // loadRetry is the delay before a failed load of the cache is retried.
@@ -147,21 +165,18 @@ func (e *Engine) Limits() sweep.Limits {
 
 // checkResult returns how a sweep lists a check that has just ended with the lockout guard's decision.
 func (e *Engine) checkResult(name string, decision lockout.Decision) sweep.Result {
-	result := sweep.Result{Name: name, Action: account.ActionCheck}
-
 	// If the guard denied the login but the directory was asked, the sweep still lists a check, and not a skip.
 	after, found := e.cache.Snapshot(name)
 	askedDirectory := found && after.Integration.Directory != "" && decision.Denial != lockout.DenyInFlight
 	if decision.Denial != lockout.Allowed && !askedDirectory {
-		result.Action = account.ActionSkip
-		result.Reason = string(decision.Denial)
+		return skipped(string(decision.Denial))
 	}
-	return e.withState(result)
+	return sweep.Result{Action: account.ActionCheck}
 }
 
 // withState adds the integration's state to a result and, after a check, its reason.
-func (e *Engine) withState(result sweep.Result) sweep.Result {
-	after, found := e.cache.Snapshot(result.Name)
+func (e *Engine) withState(name string, result sweep.Result) sweep.Result {
+	after, found := e.cache.Snapshot(name)
 	if !found {
 		return result
 	}
@@ -206,18 +221,15 @@ func (e *Engine) saveReportedState(ctx context.Context, name string, now time.Ti
 }
 
 // sweepRotation starts a scheduled rotation or continues an unfinished one.
-func (e *Engine) sweepRotation(ctx context.Context, result sweep.Result, permit sweep.Permit) (sweep.Result, error) {
-	result.Action = account.ActionRotate
-	if err := permit.Take(ctx); err != nil {
-		result.Action = account.ActionSkip
-		result.Reason = string(lockout.DenyInFlight)
-		return e.withState(result), nil
+func (e *Engine) sweepRotation(ctx context.Context, name string, permit sweep.Permit) (sweep.Result, error) {
+	if permit.Take(ctx) != nil {
+		return skipped(string(lockout.DenyInFlight)), nil //nolint:nilerr // the rotation stays due
 	}
 
 	ctx, cancel := e.jobs.RotationContext(ctx)
 	defer cancel()
 
-	owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: result.Name}
+	owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: name}
 	outcome, err := e.rotator.Rotate(ctx, owner, RotateOptions{
 		By:           lockout.ByEngine,
 		Actor:        account.ActorEngine,
@@ -225,17 +237,11 @@ func (e *Engine) sweepRotation(ctx context.Context, result sweep.Result, permit 
 	})
 	switch {
 	case errors.Is(err, ErrRunning), errors.Is(err, store.ErrConcurrentChange), errors.Is(err, errNotDue):
-		result.Action = account.ActionSkip
-		result.Reason = "rotation_under_way"
-		err = nil
+		return skipped("rotation_under_way"), nil
 	case outcome.Failure != account.NoFailure:
-		result.Reason = string(outcome.Failure)
-		result.Failed = true
-	default:
-		result.Reason = "rotated"
+		return sweep.Result{Action: account.ActionRotate, Reason: string(outcome.Failure), Failed: true}, err
 	}
-
-	return e.withState(result), err
+	return sweep.Result{Action: account.ActionRotate, Reason: "rotated"}, err
 }
 
 // errNotDue means that a scheduled rotation stopped being due while it waited for the account's lock.
@@ -269,20 +275,12 @@ func (e *Engine) signerJobSchedule(name string, now time.Time) (sweep.JobSchedul
 }
 
 // sweepSigner runs the due steps of a signer's key renewal.
-func (e *Engine) sweepSigner(ctx context.Context, name string, result sweep.Result, permit sweep.Permit) sweep.Result {
-	result.Action = account.ActionCheck
-	if err := permit.Take(ctx); err != nil {
-		result.Action = account.ActionSkip
-		result.Reason = string(lockout.DenyInFlight)
-		return result
+func (e *Engine) sweepSigner(ctx context.Context, name string) (sweep.Result, error) {
+	err := e.tokens.AdvanceKeyRenewal(ctx, name)
+	if errors.Is(err, tokens.ErrSignerChanged) {
+		err = nil
 	}
-
-	if err := e.tokens.AdvanceKeyRenewal(ctx, name); err != nil && !errors.Is(err, tokens.ErrSignerChanged) {
-		result.Failed = true
-		result.Reason = "storage"
-		e.vault.Logger().Error("signer key renewal failed", "signer", name, "error", err)
-	}
-	return result
+	return sweep.Result{Action: account.ActionCheck}, err
 }
 
 // MarkTimeDrivenChanges adds integrations to the next incremental report if time alone has changed their state, as when a password expires.
