@@ -41,6 +41,9 @@ func readFields(schema map[string]*framework.FieldSchema, sent map[string]any) (
 			continue
 		}
 
+		if err := checkNotGarbled(name, raw); err != nil {
+			return nil, err
+		}
 		value, err := parseValue(definition.Type, raw)
 		if err != nil {
 			return nil, usererror.BadRequest("%s must be %v", name, err)
@@ -62,6 +65,21 @@ func readFields(schema map[string]*framework.FieldSchema, sent map[string]any) (
 	}
 
 	return parsed, nil
+}
+
+// checkNotGarbled returns an error if a value, or an element of it, comes from a file that is not UTF-8. Vault's client has replaced that
+// file's invalid bytes, so the engine cannot decode it.
+func checkNotGarbled(name string, raw any) error {
+	if !strings.ContainsFunc(fmt.Sprint(raw), input.IsGarbled) {
+		return nil
+	}
+
+	advice := "save the file as UTF-8, not as UTF-16 or Windows-1252"
+	if name == "ca_cert" {
+		advice += ", or convert a binary file with openssl x509 -inform der"
+	}
+	return usererror.BadRequest("%s has a replacement character (U+FFFD) or a zero byte, so it was not UTF-8: %s, and send it again; "+
+		"no login was sent", name, advice)
 }
 
 func sameValue(a, b any) bool { return fmt.Sprint(a) == fmt.Sprint(b) }

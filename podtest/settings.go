@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/internal/input"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
@@ -220,7 +221,7 @@ func (s Source) address(name string) (string, error) {
 // username reads a name that a Basic header can carry.
 func (s Source) username(name string) (string, error) {
 	username := s.Value(name)
-	if strings.Contains(username, ":") || strings.ContainsFunc(username, isInvisible) || strings.TrimSpace(username) != username {
+	if strings.Contains(username, ":") || strings.ContainsFunc(username, input.IsInvisible) || strings.TrimSpace(username) != username {
 		return "", fmt.Errorf("%s must hold no colon, invisible character or surrounding space", s.Label(name))
 	}
 	return username, nil

@@ -8,10 +8,8 @@ import (
 	"os"
 	"regexp"
 	"strings"
-	"unicode"
-	"unicode/utf8"
 
-	"vault-plugin-secrets-oracle-financials/agent/config"
+	"vault-plugin-secrets-oracle-financials/internal/input"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
@@ -81,9 +79,9 @@ func checkedSecret(where, text string) (string, error) {
 		return "", fmt.Errorf("%s is longer than any password or token: keep only the secret", where)
 	case strings.ContainsAny(text, "\r\n"):
 		return "", fmt.Errorf("%s has several lines: keep only the secret", where)
-	case strings.ContainsRune(text, utf8.RuneError):
+	case strings.ContainsFunc(text, input.IsGarbled):
 		return "", fmt.Errorf("%s is not UTF-8: save it as UTF-8", where)
-	case strings.ContainsFunc(text, isInvisible):
+	case strings.ContainsFunc(text, input.IsInvisible):
 		return "", fmt.Errorf("%s has an invisible character, such as a tab or a no-break space: remove it", where)
 	case strings.TrimSpace(text) != text:
 		return "", fmt.Errorf("%s begins or ends with a space: remove it", where)
@@ -92,12 +90,7 @@ func checkedSecret(where, text string) (string, error) {
 	return text, nil
 }
 
-// isInvisible reports whether char is invisible. An ordinary space counts as visible.
-func isInvisible(char rune) bool {
-	return char != ' ' && unicode.In(char, unicode.Cc, unicode.Cf, unicode.Z, unicode.Other_Default_Ignorable_Code_Point)
-}
-
-// file returns the text of the file that a setting names, in UTF-8 and without a byte-order mark, or "" if the setting is not given.
+// file returns the text of the file that a setting names, or "" if the setting is not given.
 func (s Source) file(name string) (string, error) {
 	var raw []byte
 	var err error
@@ -115,7 +108,16 @@ func (s Source) file(name string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("read the file that %s names: %w", s.Label(name), withoutPath(err))
 	}
-	return string(config.ToUTF8(raw)), nil
+
+	text, err := input.Decode(raw)
+	if err != nil {
+		advice := "save the file as UTF-8"
+		if name == "CA_CERT" {
+			advice = "save the file as PEM in UTF-8"
+		}
+		return "", fmt.Errorf("read the file that %s names: %w: %s", s.Label(name), err, advice)
+	}
+	return text, nil
 }
 
 // settingOfFile returns the label of the setting that names the file at path, or "" if there is none.

@@ -76,6 +76,7 @@ func TestPasswordFileAsEditorsSaveIt(t *testing.T) {
 		"no-break space":   {password + "\u00A0", false},
 		"zero-width space": {"\u200B" + password, false},
 		"Windows-1252":     {password + "\xe4", false},
+		"unmarked UTF-16":  {wide[2:], false},
 		"quotes":           {`"` + password + `"`, false},
 		"two lines":        {user + "\n" + password, false},
 	} {

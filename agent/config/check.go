@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net"
 	"net/url"
+	"reflect"
 	"regexp"
 	"slices"
 	"strconv"
@@ -46,11 +47,11 @@ func (a Auth) faults() []Fault {
 	const section = "vault.auth"
 	present := a.presentKeys()
 	if !slices.Contains(AuthMethods(), a.Method) {
-		return []Fault{{Key: section + ".method", Text: mustBeOneOfText(a.Method, AuthMethods())}}
+		return []Fault{{Key: section + ".method", Text: "must be " + joinOr(AuthMethods())}}
 	}
 
 	var faults []Fault
-	for _, key := range keysOfType[Auth]() {
+	for _, key := range keysOf(reflect.TypeFor[Auth]()) {
 		if present[key] && !slices.Contains(a.Method.allowedKeys(), key) {
 			faults = append(faults, Fault{
 				Key:             join(section, key),
@@ -127,10 +128,10 @@ func (c Config) topLevelFaults() []Fault {
 		faults = append(faults, Fault{Key: "external_url", Text: problem})
 	}
 	if !slices.Contains(LogLevels(), c.LogLevel) {
-		faults = append(faults, Fault{Key: "log_level", Text: mustBeOneOfText(c.LogLevel, LogLevels())})
+		faults = append(faults, Fault{Key: "log_level", Text: "must be " + joinOr(LogLevels())})
 	}
 	if !slices.Contains(LogFormats(), c.LogFormat) {
-		faults = append(faults, Fault{Key: "log_format", Text: mustBeOneOfText(c.LogFormat, LogFormats())})
+		faults = append(faults, Fault{Key: "log_format", Text: "must be " + joinOr(LogFormats())})
 	}
 
 	if len(c.Receivers) > 0 && c.StateDir == "" {
@@ -180,19 +181,6 @@ func addressProblem(text string, socketSchemes ...string) string {
 	}
 
 	return ""
-}
-
-// mustBeOneOfText returns the error text "must be a, b or c" for a word that is not in list. If the word looks like a typo, it adds a
-// suggestion.
-func mustBeOneOfText[T ~string](word T, list []T) string {
-	texts := make([]string, len(list))
-	for i, item := range list {
-		texts[i] = string(item)
-	}
-	if meant := nearest(lowerSnakeCase(string(word)), texts); meant != "" {
-		return "must be " + joinOr(list) + ": did you mean " + meant + "?"
-	}
-	return "must be " + joinOr(list)
 }
 
 // joinOr formats a list as "a, b or c".

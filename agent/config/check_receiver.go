@@ -16,12 +16,12 @@ func (r Receiver) faults(key string) []Fault {
 		faults = append(faults, Fault{
 			Key:             join(key, "name"),
 			mayBeSideEffect: r.Name == "",
-			Text:            "every receiver needs its own name of at most 64 letters, digits and . _ - that begins with a letter or digit",
+			Text:            "every receiver needs its own name of at most 64 characters: letters from A to Z, digits and . _ -, with a letter or digit first",
 		})
 	}
 
 	if !slices.Contains(Severities(), r.MinSeverity) {
-		add("min_severity", mustBeOneOfText(r.MinSeverity, Severities()))
+		add("min_severity", "must be "+joinOr(Severities()))
 	}
 	if r.RepeatInterval != 0 && r.RepeatInterval < MinRepeat {
 		add("repeat_interval", "is too short: set at least 1m, or 0 to send no reminders")
@@ -37,7 +37,7 @@ func (r Receiver) faults(key string) []Fault {
 func (r Receiver) typeFaults(key string) []Fault {
 	rules, known := r.Type.rules()
 	if !known {
-		return []Fault{{Key: join(key, "type"), Text: mustBeOneOfText(r.Type, ReceiverTypes()), mayBeSideEffect: r.Type == ""}}
+		return []Fault{{Key: join(key, "type"), Text: "must be " + joinOr(ReceiverTypes()), mayBeSideEffect: r.Type == ""}}
 	}
 
 	var faults []Fault

@@ -46,7 +46,7 @@ func (r Receiver) emailFaults(key string) []Fault {
 
 	switch {
 	case !slices.Contains(TLSModes(), r.TLS):
-		add("tls", mustBeOneOfText(r.TLS, TLSModes()))
+		add("tls", "must be "+joinOr(TLSModes()))
 	case r.TokenURL+r.ClientID+r.ClientSecretFile+r.OAuthScope != "": // any key for OAuth is set
 		faults = append(faults, r.oauthFaults(key)...)
 	case r.TLS == TLSNone && (r.Username != "" || r.PasswordFile != ""):

@@ -5,12 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"net/url"
 	"os"
 	"regexp"
 	"strings"
-	"unicode"
 
+	"vault-plugin-secrets-oracle-financials/internal/input"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
@@ -23,25 +24,36 @@ var ErrEmpty = errors.New("is empty")
 // ReadSecret returns the secret in a UTF-8 or UTF-16 file. It trims white space and invisible characters that an editor may have
 // added. Each line is trimmed separately, because a file may list several keys.
 func ReadSecret(path string) (secret.Value, error) {
-	file, err := os.Open(path) //nolint:gosec // the operator names the file
-	if err != nil {
-		return secret.Value{}, fmt.Errorf("cannot read %s (%w): create the file, and allow the agent's user to read it", path, errors.Unwrap(err))
-	}
-	defer file.Close() //nolint:errcheck // it was only read
-
-	raw, err := io.ReadAll(io.LimitReader(file, maxSecretFile+1))
+	raw, err := readAtMost(path, maxSecretFile+1)
 	switch {
+	case errors.Is(err, fs.ErrNotExist), errors.Is(err, fs.ErrPermission):
+		return secret.Value{}, fmt.Errorf("cannot read %s (%w): create the file, and allow the agent's user to read it", path, errors.Unwrap(err))
 	case err != nil:
 		return secret.Value{}, fmt.Errorf("cannot read %s (%w): check that it is a file", path, errors.Unwrap(err))
 	case len(raw) > maxSecretFile:
 		return secret.Value{}, fmt.Errorf("%s is too large for a secret: name the right file", path)
 	}
 
-	text := decodeAndTrimLines(raw)
+	text, err := input.Decode(raw)
+	if err != nil {
+		return secret.Value{}, fmt.Errorf("cannot read %s (%w): save the file as UTF-8", path, err)
+	}
+
+	text = trimLines(text)
 	if text == "" {
 		return secret.Value{}, fmt.Errorf("%s %w: put the token or secret into it", path, ErrEmpty)
 	}
 	return secret.New(text), nil
+}
+
+// readAtMost returns the first limit bytes of a file.
+func readAtMost(path string, limit int64) ([]byte, error) {
+	file, err := os.Open(path) //nolint:gosec // the operator names the file
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close() //nolint:errcheck // it was only read
+	return io.ReadAll(io.LimitReader(file, limit))
 }
 
 // ReadURL is like ReadSecret for a file that must hold one HTTP URL.
@@ -65,28 +77,43 @@ func ParseURL(text secret.Value, source string) (*url.URL, error) {
 	return address, nil
 }
 
-// decodeAndTrimLines converts raw to UTF-8 and trims invisible characters from each line and from the whole text.
-func decodeAndTrimLines(raw []byte) string {
-	lines := strings.Split(string(ToUTF8(raw)), "\n")
+// trimLines trims spaces and invisible characters from each line, and empty lines from the whole text.
+func trimLines(text string) string {
+	lines := strings.Split(text, "\n")
 	for i, line := range lines {
-		lines[i] = strings.TrimFunc(line, func(r rune) bool {
-			return unicode.In(r, unicode.Cc, unicode.Cf, unicode.Z, unicode.Other_Default_Ignorable_Code_Point, unicode.Variation_Selector)
-		})
+		lines[i] = strings.TrimFunc(line, func(r rune) bool { return r == ' ' || input.IsInvisible(r) })
 	}
 	return strings.TrimSpace(strings.Join(lines, "\n"))
 }
 
-// ReadPEM reads a file of certificates or keys. It repairs the text encoding and white space, so that encoding/pem can parse the result.
+// ReadPEM reads a file of certificates or keys, in UTF-8 or UTF-16. It repairs the white space, so that encoding/pem can parse the result.
 func ReadPEM(path string) ([]byte, error) {
 	raw, err := os.ReadFile(path) //nolint:gosec // the operator names the file
-	return repairPEM(raw), err
+	if err != nil {
+		return nil, err
+	}
+
+	text, err := input.Decode(raw)
+	if err != nil {
+		return nil, fmt.Errorf("%s is not PEM in UTF-8, because %w", path, err)
+	}
+	return repairPEM(text), nil
+}
+
+// ToUTF8 returns the text of a file, or the file unchanged if it is not text, so that the caller's parser refuses it.
+func ToUTF8(raw []byte) []byte {
+	text, err := input.Decode(raw)
+	if err != nil {
+		return raw
+	}
+	return []byte(text)
 }
 
 var pemBoundary = regexp.MustCompile(`-----(BEGIN|END) [A-Z0-9 ]+-----`)
 
 // repairPEM puts each BEGIN and END marker on its own line. This repairs PEM files that were joined without a line break.
-func repairPEM(raw []byte) []byte {
-	return []byte(decodeAndTrimLines(pemBoundary.ReplaceAll(ToUTF8(raw), []byte("\n$0\n"))) + "\n")
+func repairPEM(text string) []byte {
+	return []byte(trimLines(pemBoundary.ReplaceAllString(text, "\n$0\n")) + "\n")
 }
 
 // ReadKeyPair is like tls.LoadX509KeyPair, but reads the files with ReadPEM.

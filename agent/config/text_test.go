@@ -1,7 +1,6 @@
 package config_test
 
 import (
-	"bytes"
 	"regexp"
 	"strings"
 	"testing"
@@ -15,18 +14,16 @@ import (
 // encodings returns text in the forms in which editors and shells save it.
 func encodings(t *testing.T, text string) map[string][]byte {
 	t.Helper()
-	wide := func(order unicode.Endianness, mark unicode.BOMPolicy) []byte {
-		return must(unicode.UTF16(order, mark).NewEncoder().Bytes([]byte(text)))(t)
+	wide := func(order unicode.Endianness) []byte {
+		return must(unicode.UTF16(order, unicode.UseBOM).NewEncoder().Bytes([]byte(text)))(t)
 	}
 	return map[string][]byte{
 		"as it is":                        []byte(text),
 		"with a byte-order mark":          []byte("\uFEFF" + text),
 		"put together from marked files":  []byte("\uFEFF" + strings.ReplaceAll(text, "\n", "\n\uFEFF")),
 		"with the line breaks of Windows": []byte(strings.ReplaceAll(text, "\n", "\r\n")),
-		"as UTF-16, little endian":        wide(unicode.LittleEndian, unicode.UseBOM),
-		"as UTF-16, big endian":           wide(unicode.BigEndian, unicode.UseBOM),
-		"as UTF-16 without a mark":        wide(unicode.LittleEndian, unicode.IgnoreBOM),
-		"the other UTF-16 without a mark": wide(unicode.BigEndian, unicode.IgnoreBOM),
+		"as UTF-16, little endian":        wide(unicode.LittleEndian),
+		"as UTF-16, big endian":           wide(unicode.BigEndian),
 		"copied from a page":              []byte(strings.ReplaceAll(text, ": ", ":\u00A0")),
 	}
 }
@@ -46,8 +43,8 @@ func TestInvalidTextIsReportedWithLine(t *testing.T) {
 	t.Parallel()
 	german := must(charmap.Windows1252.NewEncoder().String("interval: 60s\n# Zürich\n"))(t)
 	for name, row := range map[string]struct{ text, want string }{
-		"a code page":      {german, ":2: this line is not valid UTF-8: save the file as UTF-8"},
-		"a NUL byte":       {"interval: 60s\nlisten: a\x00b\n", ":2: this line is not valid UTF-8"},
+		"a code page":      {german, ": line 2 is not valid UTF-8: save the file as UTF-8"},
+		"a NUL byte":       {"interval: 60s\nlisten: a\x00b\n", ": line 2 has zero bytes"},
 		"a Markdown fence": {"```yaml\ninterval: 60s\n```\n", ":1: the three backticks are from a Markdown example"},
 	} {
 		if _, err := config.Load(writeConfig(t, row.text), noEnvironment); err == nil || !strings.Contains(err.Error(), row.want) {
@@ -56,12 +53,19 @@ func TestInvalidTextIsReportedWithLine(t *testing.T) {
 	}
 }
 
-// A secret may consist of any bytes, so ToUTF8 removes only byte-order marks.
-func TestTextLeavesBinaryDataUnchanged(t *testing.T) {
+func TestFileThatIsNotTextIsRefusedByEveryReader(t *testing.T) {
 	t.Parallel()
-	for _, raw := range []string{"", "\xc2", "\x31\xf2\x90\xaf\xca\x1a\xc0\x00\x01\x02", "a\x00b", "\x00\x00"} {
-		if got := config.ToUTF8([]byte(raw)); !bytes.Equal(got, []byte(raw)) {
-			t.Errorf("%q became %q", raw, got)
+	f := newFolder(t)
+	f.file("token", "hvs.CANARY\xfc")
+	c := config.Defaults()
+	c.Vault.Auth = config.Auth{Method: config.MethodTokenFile, TokenFile: f.at("token")}
+
+	_, secretErr := config.ReadSecret(f.at("token"))
+	_, pemErr := config.ReadPEM(f.at("token"))
+
+	for reader, err := range map[string]error{"ReadSecret": secretErr, "ReadPEM": pemErr, "validate": c.ValidateValuesAndFiles()} {
+		if got := errorText(err); !strings.Contains(got, "line 1 is not valid UTF-8") || strings.Contains(got, "CANARY") {
+			t.Errorf("%s: error = %q, want the line and the cause without the content", reader, got)
 		}
 	}
 }

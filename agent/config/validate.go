@@ -5,7 +5,6 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/prometheus/exporter-toolkit/web"
 
+	"vault-plugin-secrets-oracle-financials/internal/input"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
@@ -49,10 +49,10 @@ func (c Config) ValidateSigningSecrets(check func(secret.Value) error) error {
 	var faults []Fault
 	for i, r := range c.Receivers {
 		content, _ := readRegular(r.SecretFile)
-		if content == nil {
+		if content == "" {
 			continue
 		}
-		if err := check(secret.New(decodeAndTrimLines(content))); err != nil {
+		if err := check(secret.New(content)); err != nil {
 			key := fmt.Sprintf("receivers[%d].secret_file", i)
 			faults = append(faults, Fault{Place: c.keyLocations.place(key), Key: key, Text: err.Error()})
 		}
@@ -75,7 +75,7 @@ func (c Config) fileProblem(key, path string) string {
 	}
 
 	content, problem := readRegular(path)
-	if content == nil {
+	if content == "" {
 		return problem
 	}
 
@@ -95,7 +95,7 @@ func (c Config) fileProblem(key, path string) string {
 		}
 	case "vault.auth.client_key":
 		certificate, _ := readRegular(c.Vault.Auth.ClientCert) // an unreadable certificate is reported when client_cert is checked
-		if _, err := tls.X509KeyPair(repairPEM(certificate), repairPEM(content)); err != nil && certificate != nil {
+		if _, err := tls.X509KeyPair(repairPEM(certificate), repairPEM(content)); err != nil && certificate != "" {
 			return "is not the key of vault.auth.client_cert, or one of the two files is not PEM: name a matching certificate and key"
 		}
 	case "heartbeat_url_file":
@@ -114,31 +114,31 @@ func (c Config) fileProblem(key, path string) string {
 // maxFile limits the bytes that are read from a file. It is larger than any CA bundle.
 const maxFile = 4 << 20
 
-// readRegular returns the content of a file, or a description of the problem. For a pipe or another special file it returns nil and "",
+// readRegular returns the trimmed text of a file, or a description of the problem. For a pipe or another special file it returns neither,
 // because reading would consume the content.
-func readRegular(path string) (content []byte, problem string) {
+func readRegular(path string) (content, problem string) {
 	info, err := os.Stat(path)
 	switch {
 	case err != nil:
-		return nil, describeFileError(err)
+		return "", describeFileError(err)
 	case info.IsDir():
-		return nil, "is a folder: name a file in it"
+		return "", "is a folder: name a file in it"
 	case !info.Mode().IsRegular():
-		return nil, ""
+		return "", ""
 	}
 
-	file, err := os.Open(path) //nolint:gosec // the operator names the file
+	raw, err := readAtMost(path, maxFile)
 	if err != nil {
-		return nil, describeFileError(err)
+		return "", describeFileError(err)
 	}
-	defer file.Close() //nolint:errcheck // it was only read
+	text, err := input.Decode(raw)
+	if err != nil {
+		return "", fmt.Sprintf("in that file, %v: save it as UTF-8, and a certificate as PEM", err)
+	}
 
-	content, err = io.ReadAll(io.LimitReader(file, maxFile))
-	switch {
-	case err != nil:
-		return nil, describeFileError(err)
-	case decodeAndTrimLines(content) == "":
-		return nil, "is an empty file: add its content, or correct the path"
+	content = trimLines(text)
+	if content == "" {
+		return "", "is an empty file: add its content, or correct the path"
 	}
 	return content, ""
 }

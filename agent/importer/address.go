@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"vault-plugin-secrets-oracle-financials/internal/input"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -123,7 +124,7 @@ func findSites(text string, likelihood urlColumnLikelihood) (found []siteAddress
 		return nil
 	}
 
-	for _, word := range strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(`,;| "<>()`, r) || isInvisible(r) }) {
+	for _, word := range strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(`,;| "<>()`, r) || input.IsInvisible(r) }) {
 		if s, ok := parseSiteAddress(word, likelihood); ok {
 			found = append(found, s)
 		} else if likelihood == addressPossible && len(found) == 0 { // the cell is prose, so ignore any address later in it

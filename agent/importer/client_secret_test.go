@@ -17,7 +17,7 @@ func TestSheetOfClientSecretsIsRefusedWithAdvice(t *testing.T) {
 		"Connectors\nName;Client ID;Client Secret\nap;4f5a6b;" + canary,
 		"username,client_secret\n4f5a6b," + canary,
 	} {
-		_, err := ReadCSV(strings.NewReader(text), Options{})
+		_, err := ReadCSV([]byte(text), Options{})
 
 		if err == nil || !strings.Contains(err.Error(), "client_secret=@FILE") || strings.Contains(err.Error(), canary) {
 			t.Errorf("%q: got %v, want the command that stores a client secret, without the secret", text, err)

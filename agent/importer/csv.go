@@ -1,10 +1,8 @@
 package importer
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
-	"io"
 	"regexp"
 	"slices"
 	"strings"
@@ -25,26 +23,27 @@ var (
 
 // A sheet is a CSV file whose header has been read.
 type sheet struct {
-	csvScanner
-	header          []string
-	format          format
-	columnsByField  map[string][]int
-	rowsAboveHeader [][]string
+	text           string // the whole file
+	separator      string
+	header         []string
+	headerRow      int // the number of the header's row
+	headerEnd      int // the offset in text of the row below the header
+	format         format
+	columnsByField map[string][]int
 
 	fieldsByColumn       []string              // the field that is read from each column, or ""
 	urlColumnLikelihoods []urlColumnLikelihood // by column index
 	cyberArkColumns      map[string][]int      // the columns "port" and "secrettype" of CyberArk
-
-	suspectRows suspectRowRange
 }
 
-// ReadCSV reads users from a spreadsheet that was saved as text. A mistake in one row is reported in that row's Err.
-func ReadCSV(r io.Reader, o Options) (ParsedSource, error) {
+// ReadCSV reads users from a spreadsheet that was saved as text. A mistake in one row is reported in that row's Err. A broken quote
+// refuses the whole file, because the rows after it may be lines of a note.
+func ReadCSV(data []byte, o Options) (ParsedSource, error) {
 	if err := o.validate(); err != nil {
 		return ParsedSource{}, err
 	}
 
-	text, guessed, err := ReadText(r)
+	text, err := decodeCSV(data, o.Encoding)
 	if err != nil {
 		return ParsedSource{}, err
 	}
@@ -55,54 +54,59 @@ func ReadCSV(r io.Reader, o Options) (ParsedSource, error) {
 		return ParsedSource{}, errors.New("the file is JSON, but import reads CSV: export it as CSV, with a row for each user")
 	}
 
-	s := o.findHeader(text)
+	s, err := o.findHeader(text)
+	if err != nil {
+		return ParsedSource{}, err
+	}
 	if err := s.checkHeader(o); err != nil {
 		return ParsedSource{}, err
 	}
 
+	s.text = text[:s.headerEnd] + s.format.toStandardCSV(text[s.headerEnd:])
 	s.classifyColumns()
-	source, err := s.readRows(o)
-	if guessed {
-		source.Notes = append(source.Notes, `the file is not Unicode and was read as Windows-1252: if that is wrong, save it as "CSV UTF-8"`)
-	}
-	return source, err
+	return s.readRows(o)
 }
 
 // findHeader detects the separator and the header row by trying each separator on the first rows. It prefers a row with both a user name
 // column and a password column, and then the row that matches the most field names.
-func (o Options) findHeader(text string) sheet {
+func (o Options) findHeader(text string) (sheet, error) {
 	// A file may name its separator, which is then tried first.
 	separators := []string{",", ";", "\t", "|"}
 	if m := separatorLine.FindStringSubmatch(text); m != nil {
 		separators = slices.Insert(separators, 0, m[1])
 	}
 
-	continuesCell := continuesQuotedCellFunc(text, separators)
 	var best sheet
+	var errs []error
 	for _, separator := range separators {
-		// Each row in turn is taken for the header, until one has the columns of a login.
-		s := sheet{csvScanner: csvScanner{unreadText: text, separator: separator}}
-		for s.unreadText != "" && s.row <= maxTitleRows && !s.hasLogin() {
-			if s.header != nil {
-				s.rowsAboveHeader = append(s.rowsAboveHeader, s.header)
+		if err := checkWidth(text, separator); err != nil {
+			return sheet{}, err
+		}
+
+		// Each row in turn is taken for the header, until one has the columns of a login. A wrong separator fails at the first quoted cell,
+		// so a line of that cell is never taken for the header.
+		for row, err := range rowsOf(text, separator) {
+			if err != nil {
+				errs = append(errs, err)
+				break
 			}
 
-			offset := len(text) - len(s.unreadText)
-			line, _, _ := strings.Cut(s.unreadText, "\n")
-			s.header, _ = s.nextRow()
-			if continuesCell(offset) {
-				continue
-			}
-
-			s.format = findFormat(s.header)
+			s := sheet{separator: separator, header: row.cells, headerRow: row.number, headerEnd: row.end, format: findFormat(row.cells)}
 			s.columnsByField = s.format.matchLabels(s.header, o)
 			if s.hasBetterHeader(&best) {
 				best = s
-				best.spaceAfterSeparator = isPadded(line, separator)
+			}
+			if s.hasLogin() || row.number > maxTitleRows {
+				break
 			}
 		}
 	}
-	return best
+
+	// If every separator fails before a header, the header is not what the file lacks.
+	if len(errs) == len(separators) && !best.hasColumnFor(fieldUsername) {
+		return sheet{}, errs[0]
+	}
+	return best, nil
 }
 
 func (s *sheet) hasBetterHeader(other *sheet) bool {
@@ -114,29 +118,6 @@ func (s *sheet) hasBetterHeader(other *sheet) bool {
 		return true
 	}
 	return len(s.columnsByField) > len(other.columnsByField)
-}
-
-// isPadded reports whether a space follows each separator between the cells of a line.
-func isPadded(line, separator string) bool {
-	line = strings.TrimRight(line, separator+" ")
-	return strings.Count(line, separator) == strings.Count(line, separator+" ")
-}
-
-// continuesQuotedCellFunc returns a function that reports whether the line at an offset continues a quoted cell, with any of the separators.
-// Such a line is no header, even if it looks like one with another separator.
-func continuesQuotedCellFunc(text string, separators []string) func(offset int) bool {
-	var rows [][2]int
-	for _, separator := range separators {
-		for s := (csvScanner{unreadText: text, separator: separator}); s.unreadText != "" && s.row <= maxTitleRows; {
-			start := len(text) - len(s.unreadText)
-			s.nextRow()
-			rows = append(rows, [2]int{start, len(text) - len(s.unreadText)})
-		}
-	}
-
-	return func(offset int) bool {
-		return slices.ContainsFunc(rows, func(row [2]int) bool { return row[0] < offset && offset < row[1] })
-	}
 }
 
 func (s *sheet) hasColumnFor(field string) bool { return len(s.columnsByField[field]) > 0 }
@@ -158,7 +139,7 @@ func (s *sheet) checkHeader(o Options) error {
 	if !hasUsers && s.hasClientSecret() {
 		return fmt.Errorf("the header in row %d has client secrets, which import does not take: store each with "+
 			"`vault write MOUNT/integrations/NAME server_url=ADDRESS client_id=ID client_secret=@FILE token_url=DOMAIN scope=SCOPE`, "+
-			"and if other columns hold users with passwords, add --map username=COLUMN --map password=COLUMN", s.row)
+			"and if other columns hold users with passwords, add --map username=COLUMN --map password=COLUMN", s.headerRow)
 	}
 
 	if len(s.columnsByField) == 0 {
@@ -173,19 +154,19 @@ func (s *sheet) checkHeader(o Options) error {
 		switch {
 		case len(columns) > 1 && !mayRepeat:
 			return fmt.Errorf("row %d: %s and %s could both be %s: rename one, or choose with --map %[4]s=COLUMN",
-				s.row, columnName(columns[0]), columnName(columns[1]), f.name)
+				s.headerRow, columnName(columns[0]), columnName(columns[1]), f.name)
 		case len(columns) > 0:
 			// The field has a column. The remaining cases handle a field without one.
 		case o.LabelsByField[f.name] != "":
-			return fmt.Errorf("the header in row %d lacks the column that --map names for %s: check its spelling", s.row, f.name)
+			return fmt.Errorf("the header in row %d lacks the column that --map names for %s: check its spelling", s.headerRow, f.name)
 		case f.name == fieldURL && !given(fieldURL):
 			return fmt.Errorf("the header in row %d has no server_url: add --map server_url=COLUMN, "+
-				"or --set server_url=ADDRESS if every row is a user of that pod", s.row)
+				"or --set server_url=ADDRESS if every row is a user of that pod", s.headerRow)
 		case f.name == fieldPassword && s.format.name == cyberArk && !given(fieldSigner):
 			return fmt.Errorf("the header in row %d has no password, like CyberArk's reports: add --map password=COLUMN, "+
-				"or --set signer=NAME to import users with tokens only", s.row)
+				"or --set signer=NAME to import users with tokens only", s.headerRow)
 		case f.name == fieldUsername, f.name == fieldPassword && !given(fieldSigner):
-			return fmt.Errorf("the header in row %d has no %s: add --map %[2]s=COLUMN", s.row, f.name)
+			return fmt.Errorf("the header in row %d has no %s: add --map %[2]s=COLUMN", s.headerRow, f.name)
 		}
 	}
 
@@ -194,7 +175,6 @@ func (s *sheet) checkHeader(o Options) error {
 
 // classifyColumns derives from the header how to read the rows.
 func (s *sheet) classifyColumns() {
-	s.usesBackslashEscapes = s.format.name == keePass && s.hasKeePassEscapes()
 	fields := fieldsByIndex(s.columnsByField)
 	for i, label := range s.header {
 		s.fieldsByColumn = append(s.fieldsByColumn, fields[i])
@@ -224,41 +204,32 @@ func (s *sheet) readRows(o Options) (ParsedSource, error) {
 		source.noteIgnored(ignored)
 	}
 
-	// A login above the header is reported, so that it is not left out silently.
-	for i, cells := range s.rowsAboveHeader {
-		if s.resemblesRow(cells) {
-			err := skipf("looks like a login, but is above the header in row %d: move the header to the top", s.row)
-			source.Users = append(source.Users, s.newFailedUser(o, fmt.Sprintf("row %d", i+1), cells, err))
-		}
-	}
-
 	width := s.expectedCellCount()
-	for count := 0; s.unreadText != ""; {
-		unread := s.unreadText
-		cells, brokenCell := s.nextRow()
-		if !slices.ContainsFunc(cells, hasText) {
+	count := 0
+	for row, err := range rowsOf(s.text, s.separator) {
+		if err != nil {
+			return ParsedSource{}, err
+		}
+
+		// A login above the header is reported, so that it is not left out silently.
+		if row.number < s.headerRow && s.resemblesRow(row.cells) {
+			err := skipf("looks like a login, but is above the header in row %d: move the header to the top", s.headerRow)
+			source.Users = append(source.Users, s.newFailedUser(o, row, err))
+		}
+		if row.number <= s.headerRow || !slices.ContainsFunc(row.cells, hasText) {
 			continue
 		}
+
 		count++
-		if count > MaxUsers {
+		switch err := s.checkShape(row.cells, width); {
+		case count > MaxUsers:
 			return ParsedSource{}, errTooManyEntries
-		}
-
-		// A cell with unbalanced quotes may extend over the following rows, so those rows fail too.
-		where := fmt.Sprintf("row %d", s.row)
-		err := cmp.Or(s.suspectRows.errorIfContains(s.row), s.checkShape(cells, brokenCell, width))
-		if brokenCell >= 0 {
-			rowText := unread[:len(unread)-len(s.unreadText)]
-			s.markSuspectRows(rowText, brokenCell)
-		}
-
-		switch {
-		case brokenCell < 0 && s.isDecoration(cells):
-			s.reportUserlessRow(&source, where, cells)
+		case s.isDecoration(row.cells):
+			s.reportUserlessRow(&source, row)
 		case err != nil:
-			source.Users = append(source.Users, s.newFailedUser(o, where, cells, err))
+			source.Users = append(source.Users, s.newFailedUser(o, row, err))
 		default:
-			source.Users = append(source.Users, s.readUser(o, where, cells))
+			source.Users = append(source.Users, s.readUser(o, row))
 		}
 	}
 	if len(source.Users) == 0 {
@@ -285,24 +256,24 @@ func (s *sheet) ignoredColumns() (names []string) {
 }
 
 // reportUserlessRow adds a note about a row without a user to source, or a skipped user if a cell of the row seems to hold a login.
-func (s *sheet) reportUserlessRow(source *ParsedSource, where string, cells []string) {
-	column := s.findStrayLoginColumn(cells)
+func (s *sheet) reportUserlessRow(source *ParsedSource, row csvRow) {
+	column := s.findStrayLoginColumn(row.cells)
 	if column < 0 {
-		source.Notes = append(source.Notes, where+" has no user and was skipped")
+		source.Notes = append(source.Notes, row.where()+" has no user and was skipped")
 		return
 	}
 
 	err := skipf("has no user, but %s seems to hold a login: to import it, fill in user and password", columnName(column))
-	source.Users = append(source.Users, User{Where: where, Err: err})
+	source.Users = append(source.Users, User{Where: row.where(), Err: err})
 }
 
 // expectedCellCount returns the expected number of cells in a row, which is normally the header's width. If trailing separators make every
 // row wider than the header, it returns the width of the shortest row.
 func (s *sheet) expectedCellCount() int {
 	width := maxColumns
-	for ahead := s.csvScanner; ahead.unreadText != "" && width > len(s.header); {
-		if cells, _ := ahead.nextRow(); len(cells) >= len(s.header) && slices.ContainsFunc(cells, hasText) {
-			width = min(width, len(cells))
+	for row := range rowsOf(s.text, s.separator) {
+		if row.number > s.headerRow && len(row.cells) >= len(s.header) && slices.ContainsFunc(row.cells, hasText) {
+			width = min(width, len(row.cells))
 		}
 	}
 	return width
@@ -344,13 +315,8 @@ func (s *sheet) isDecoration(cells []string) bool {
 	return isBlank(fieldUsername) && isBlank(fieldURL) && !hasText(s.value(cells, fieldPassword))
 }
 
-// checkShape returns an error if the cells of a row do not line up with the header. The broken argument is the index of a cell with
-// unbalanced quotes, or -1, and width is the expected number of cells.
-func (s *sheet) checkShape(cells []string, broken, width int) error {
-	if broken >= 0 {
-		return fmt.Errorf("%s: the quotes do not match: enclose the value in quotes, and double each quote inside it", columnName(broken))
-	}
-
+// checkShape returns an error if the cells of a row do not line up with the header. The width argument is the expected number of cells.
+func (s *sheet) checkShape(cells []string, width int) error {
 	named := len(s.header)
 	for !hasText(s.header[named-1]) {
 		named--

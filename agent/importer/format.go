@@ -151,13 +151,14 @@ var (
 	keePassEscape = regexp.MustCompile(`\\[\\"rn]`)
 )
 
-// hasKeePassEscapes reports whether the remaining text uses the escapes of KeePass. Other programs write standard CSV under the same
-// header.
-func (s csvScanner) hasKeePassEscapes() bool {
-	if strings.Contains(keePassEscape.ReplaceAllString(s.unreadText, ""), `\`) {
-		return false
+// standardEscapes rewrites the escapes of KeePass as standard CSV.
+var standardEscapes = strings.NewReplacer(`\\`, `\`, `\"`, `""`)
+
+// toStandardCSV returns the rows below the header in standard CSV. Other programs write that under KeePass's header too, so the rows count
+// as KeePass's only if each of their backslashes is part of an escape.
+func (f format) toStandardCSV(body string) string {
+	if f.name != keePass || strings.Contains(keePassEscape.ReplaceAllString(body, ""), `\`) {
+		return body
 	}
-	escaped := s
-	escaped.usesBackslashEscapes = true
-	return escaped.countBadQuoteRows() <= s.countBadQuoteRows()
+	return standardEscapes.Replace(body)
 }

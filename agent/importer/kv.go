@@ -12,9 +12,11 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/hashicorp/vault/api"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/vaultauth"
 )
 
@@ -33,7 +35,8 @@ type kvReader struct {
 	mount       string
 	versioned   bool
 	parsed      ParsedSource
-	listedCount int // folders and secrets listed so far
+	secrets     []string // the paths of the secrets that were listed
+	listedAny   bool     // a folder or a secret was listed
 	ignoredKeys map[string]bool
 }
 
@@ -43,6 +46,9 @@ func ReadKV(ctx context.Context, vault KVClient, root string, o Options, progres
 	if err := o.validate(); err != nil {
 		return ParsedSource{}, err
 	}
+	if o.Encoding != "" {
+		return ParsedSource{}, errors.New("--encoding is for files, and KV holds only UTF-8: omit it")
+	}
 
 	r := kvReader{vault: vault, options: o, ignoredKeys: map[string]bool{}}
 	folder, err := r.findMountAndSubpath(ctx, strings.Trim(root, "/"))
@@ -50,16 +56,15 @@ func ReadKV(ctx context.Context, vault KVClient, root string, o Options, progres
 		return ParsedSource{}, err
 	}
 
-	secrets, err := r.listRecursively(ctx, folder)
-	if err != nil {
+	if err := r.listRecursively(ctx, folder); err != nil {
 		return ParsedSource{}, err
 	}
 
 	// The root path may itself be a secret. If so, and nothing is listed below it, drop the errors of the listing, which are all that
 	// r.parsed.Users holds so far. Importing a single secret needs no permission to list.
-	foundNothing := len(secrets)+len(r.parsed.Users) == 0
+	foundNothing := len(r.secrets)+len(r.parsed.Users) == 0
 	if data, err := r.read(ctx, folder); err == nil && len(data) > 0 {
-		if r.listedCount == 0 {
+		if !r.listedAny {
 			r.parsed.Users = nil
 		}
 		r.addSecret(folder, path.Base(folder), data)
@@ -67,13 +72,13 @@ func ReadKV(ctx context.Context, vault KVClient, root string, o Options, progres
 		return ParsedSource{}, kvError("read the path of --kv", err)
 	}
 
-	for i, secret := range secrets {
+	for i, secret := range r.secrets {
 		if data, err := r.read(ctx, secret); err == nil {
 			r.addSecret(secret, strings.TrimPrefix(secret, folder), data)
 		} else if err := r.recordOrReturnError(secret, "read the secret", err); err != nil {
 			return ParsedSource{}, err
 		}
-		progress(i+1, len(secrets), secret)
+		progress(i+1, len(r.secrets), secret)
 	}
 
 	if len(r.parsed.Users) == 0 {
@@ -116,41 +121,42 @@ func (r *kvReader) apiPath(prefix, name string) string {
 	return path.Join(r.mount, prefix, name)
 }
 
-// listRecursively returns the paths of all secrets below a folder, including those in its subfolders.
-func (r *kvReader) listRecursively(ctx context.Context, folder string) ([]string, error) {
+// where returns the path of a secret for the results. It shortens a long path, because the table of results is as wide as the longest.
+func (r *kvReader) where(name string) string {
+	if utf8.RuneCountInString(name) > account.MaxNameLength {
+		name = fmt.Sprintf("%.*s…", account.MaxNameLength, name)
+	}
+	return r.mount + name
+}
+
+// listRecursively adds all secrets below a folder to r.secrets, including those in its subfolders.
+func (r *kvReader) listRecursively(ctx context.Context, folder string) error {
 	listed, err := r.vault.ListSecrets(ctx, r.apiPath("metadata", folder))
 	if err != nil {
-		return nil, r.recordOrReturnError(folder, "list the folder", err)
+		return r.recordOrReturnError(folder, "list the folder", err)
 	}
 	if listed == nil {
-		return nil, nil
+		return nil
 	}
 
 	keys, _ := listed.Data["keys"].([]any)
-	r.listedCount += len(keys)
-	if r.listedCount > MaxUsers {
-		return nil, errTooManyEntries
-	}
-
-	var secrets []string
 	for _, key := range keys {
-		name, _ := key.(string)
-		// Vault's client and server both clean a path, so a request for such a key would reach another secret or folder.
-		if slices.Contains([]string{"", ".", ".."}, strings.TrimSuffix(name, "/")) {
-			r.parsed.Users = append(r.parsed.Users, User{Where: r.mount + strings.TrimPrefix(folder+"/", "/") + name, Err: errOddPath})
-			continue
-		}
-
-		found := []string{path.Join(folder, name)}
-		if strings.HasSuffix(name, "/") {
-			if found, err = r.listRecursively(ctx, found[0]); err != nil {
-				return nil, err
+		r.listedAny = true
+		switch name, _ := key.(string); {
+		case slices.Contains([]string{"", ".", ".."}, strings.TrimSuffix(name, "/")):
+			// Vault's client and server both clean a path, so a request for such a key would reach another secret or folder.
+			r.parsed.Users = append(r.parsed.Users, User{Where: r.where(strings.TrimPrefix(folder+"/", "/") + name), Err: errOddPath})
+		case strings.HasSuffix(name, "/"):
+			if err := r.listRecursively(ctx, path.Join(folder, name)); err != nil {
+				return err
 			}
+		case len(r.secrets) == MaxUsers:
+			return errTooManyEntries
+		default:
+			r.secrets = append(r.secrets, path.Join(folder, name))
 		}
-		secrets = append(secrets, found...)
 	}
-
-	return secrets, nil
+	return nil
 }
 
 // read returns the latest version of a secret, or nil if that version is deleted. It ignores older versions as outdated.
@@ -172,7 +178,7 @@ func (r *kvReader) recordOrReturnError(name, action string, err error) error {
 	if vaultauth.AsOutage(err) != nil || !errors.As(err, new(*api.ResponseError)) {
 		return kvError(action, err)
 	}
-	r.parsed.Users = append(r.parsed.Users, User{Where: r.mount + name, Err: kvError(action, err)})
+	r.parsed.Users = append(r.parsed.Users, User{Where: r.where(name), Err: kvError(action, err)})
 	return nil
 }
 
@@ -198,7 +204,7 @@ func kvError(action string, err error) error {
 
 // addSecret adds the user in a secret to r.parsed, or a note on why the secret has none. The data of a deleted secret is nil.
 func (r *kvReader) addSecret(name, defaultName string, data map[string]any) {
-	where := r.mount + name
+	where := r.where(name)
 	if data == nil {
 		r.parsed.Notes = append(r.parsed.Notes, where+" is deleted and was skipped")
 		return

@@ -3,6 +3,8 @@ package importer
 import (
 	"context"
 	"encoding/json"
+	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -106,4 +108,59 @@ func TestNameFromPathDropsNoLetters(t *testing.T) {
 
 func TestInvalidKVKeysFailIndividually(t *testing.T) {
 	equal(t, logins(readKV(t, fakeKV{"/": "", "../": "", ".": ""})), "kv/. failed", "kv/../ failed", "kv// failed")
+}
+
+func TestLongPathIsShortenedInResults(t *testing.T) {
+	source := readKV(t, fakeKV{strings.Repeat("a", 1000): `{"user": "A", "pwd": "1"}`})
+
+	if name := claims(source)[0]; !isError(name) {
+		t.Errorf("got a name of %d characters, want an error", len(name))
+	}
+	equal(t, []string{source.Users[0].Where}, "kv/"+strings.Repeat("a", 128)+"…")
+}
+
+// A folderKV is a fakeKV with a number of folders, each of which holds one user.
+type folderKV struct {
+	fakeKV
+	folders int
+}
+
+func (kv folderKV) ReadSecret(ctx context.Context, path string) (*api.Secret, error) {
+	if strings.HasSuffix(path, "/login") {
+		return &api.Secret{Data: map[string]any{"user": path, "pwd": "1"}}, nil
+	}
+	return kv.fakeKV.ReadSecret(ctx, path)
+}
+
+func (kv folderKV) ListSecrets(_ context.Context, path string) (*api.Secret, error) {
+	keys := []any{"login"}
+	if path == "kv" {
+		keys = nil
+		for i := range kv.folders {
+			keys = append(keys, fmt.Sprintf("%d/", i))
+		}
+	}
+	return &api.Secret{Data: map[string]any{"keys": keys}}, nil
+}
+
+func TestFoldersDoNotCountAsUsers(t *testing.T) {
+	source, err := ReadKV(t.Context(), folderKV{folders: MaxUsers}, "kv", options(), func(int, int, string) {})
+	if err != nil || len(source.Users) != MaxUsers {
+		t.Errorf("got %d users and the error %v, want %d users", len(source.Users), err, MaxUsers)
+	}
+
+	_, err = ReadKV(t.Context(), folderKV{folders: MaxUsers + 1}, "kv", options(), func(int, int, string) {})
+	if !errors.Is(err, errTooManyEntries) {
+		t.Errorf("error for one user more = %v, want the limit", err)
+	}
+}
+
+func TestEncodingFlagIsRefusedForKV(t *testing.T) {
+	o := options()
+	o.Encoding = "windows-1252"
+
+	_, err := ReadKV(t.Context(), fakeKV{"a": `{"user": "A", "pwd": "1"}`}, "kv", o, func(int, int, string) {})
+	if err == nil || !strings.Contains(err.Error(), "--encoding is for files") {
+		t.Errorf("error = %v, want advice to omit --encoding", err)
+	}
 }

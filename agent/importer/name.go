@@ -106,15 +106,10 @@ func (o Options) setName(u *User, path string) {
 	username := u.get(fieldUsername)
 	pod, _, _ := strings.Cut(oracle.Host(u.serverURL()), ".")
 
-	// The name is spelled in two ways, because older agents stored it without transliteration.
-	partsWith := func(spell func(string) string) nameParts {
-		user := strings.ToLower(slug(spell(username)))
-		name := cmp.Or(titleToName(spell(title)), slug(spell(path)), user)
-		return nameParts{secret.New(name), secret.New(user), secret.New(slug(pod))}
-	}
-	u.parts = partsWith(transliterate)
+	user := Slug(username)
+	name := cmp.Or(titleToName(transliterate(title)), slug(transliterate(path)), user)
+	u.parts = nameParts{secret.New(name), secret.New(user), secret.New(slug(pod))}
 	u.valuesByField[fieldName] = secret.New(u.parts.expand(o.NameTemplate))
-	u.legacyIntegrationName = secret.New(partsWith(withoutAccents).expand(o.NameTemplate))
 
 	hasPath := slug(transliterate(path)) != ""
 	switch {
@@ -132,6 +127,8 @@ func (o Options) setName(u *User, path string) {
 		u.nameErr = u.errorf(fieldName, lost+"write it in Latin letters, or add --name '{username}'")
 	case title == "" && o.usesTitle() && hasPath && hasNonLatinLetters(path):
 		u.nameErr = errors.New("the path " + lost + `add a key "name" in Latin letters, or add --name '{username}'`)
+	case u.hasTooLongName():
+		u.nameErr = u.errorf(fieldName, `has more than %d characters: give a shorter one in a column or key "name", or with --name`, account.MaxNameLength)
 	}
 }
 
@@ -179,10 +176,9 @@ func (a *nameAllocator) claim(u User) error {
 		return u.errorf(fieldURL, "is not among the mount's allowed_hosts: if it is a pod, ask an administrator to write the whole list with it")
 	case u.nameErr != nil:
 		return u.nameErr
-	case exists, a.missingFromSource[u.legacyIntegrationName.Reveal()]:
-		// The name without transliteration counts too. An older agent may have imported this row under that name, and the integration's
-		// user or pod may have been replaced since.
-		return a.errTaken(u)
+	case exists:
+		return u.errorf(fieldName, "belongs to an integration with another user or pod: "+
+			"if the pod moved, correct server_url, or else %s", a.uniqueNameAdvice())
 	case a.storedNamesByLowercase[key] != "":
 		return u.errorf(fieldName, "differs only in letter case from that of the integration %s: %s", a.storedNamesByLowercase[key], a.uniqueNameAdvice())
 	case a.claimantsByName[key] != "":
@@ -201,12 +197,6 @@ func (a *nameAllocator) hasDuplicateName(u User) bool {
 // release frees the name that u has claimed, so that a later user can have it.
 func (a *nameAllocator) release(u User) {
 	delete(a.claimantsByName, strings.ToLower(u.integrationName()))
-}
-
-// errTaken returns the error for a user whose name belongs to a stored integration.
-func (a *nameAllocator) errTaken(u User) error {
-	return u.errorf(fieldName, "belongs to an integration with another user or pod: "+
-		"if the pod moved, correct server_url, or else %s", a.uniqueNameAdvice())
 }
 
 // buildUniqueNameAdvice returns advice on how to make the names unique. It suggests the first --name template that gives every user a distinct

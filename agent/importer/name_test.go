@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
@@ -52,7 +53,7 @@ func TestLatinLettersAreTransliterated(t *testing.T) {
 }
 
 func TestNonLatinLettersAreNotDropped(t *testing.T) {
-	for _, title := range []string{"AP 東京", "AR Москва prod", "東京", "AP/AR", "GL Z\ufffdrich"} {
+	for _, title := range []string{"AP 東京", "AR Москва prod", "東京", "AP/AR", "GL Ζυρίχη"} {
 		text := "name,user,password\n" + title + ",A,1"
 		equal(t, followAdvice(t, text, claims(read(t, text, options()))[0]), "a")
 	}
@@ -67,13 +68,17 @@ func TestStoredUserNeedsNoName(t *testing.T) {
 	}
 }
 
-func TestNameWithDroppedLettersIsNotImportedAgain(t *testing.T) {
-	source := read(t, "name,user,password\nAP Øst,A,1", options())
-	if name := claims(source, estate.Status{Name: "AP-st", Username: "SUCCESSOR", ServerURL: pod})[0]; !isError(name) {
-		t.Errorf("the replaced user is imported again as %s", name)
+func TestTooLongNameFailsItsRowAndIsNotShown(t *testing.T) {
+	longest := strings.Repeat("a", account.MaxNameLength)
+	source := read(t, "name,user,password\n"+longest+",A,"+canary+"\n"+longest+"b,B,"+canary, options())
+
+	names := claims(source)
+	if names[0] != longest || !strings.HasPrefix(names[1], "error: column A: name has more than 128 characters") {
+		t.Errorf("got %q, want the first name, and an error with the limit for the second", names)
 	}
-	source = read(t, "name,user,password\nAP Øst,A,1\nAP Æst,B,2", options())
-	equal(t, claims(source, estate.Status{Name: "AP-st", Username: "A", ServerURL: pod})[1:], "AP-AEst")
+	if shown := source.Users[1].nameForFailureMessage(); shown != "" {
+		t.Errorf("the result is named %q, want its row instead", shown)
+	}
 }
 
 func TestAdvisedNameFlagResolvesCollision(t *testing.T) {

@@ -13,7 +13,9 @@ import (
 )
 
 // readUser returns the user of a row whose cells line up with the header.
-func (s *sheet) readUser(o Options, where string, cells []string) User {
+func (s *sheet) readUser(o Options, row csvRow) User {
+	where := row.where()
+	cells := row.cells
 	r := s.newRecord(where, cells)
 	var warnings []string
 	var err error
@@ -92,9 +94,10 @@ func (s *sheet) newRecord(where string, cells []string) record {
 
 // newFailedUser returns a User with Err set, for a row that cannot be read with certainty. It keeps the logins that the row may hold, so
 // that another row with a different password for the same account fails too.
-func (s *sheet) newFailedUser(o Options, where string, cells []string, err error) User {
-	read := o.newUser(s.newRecord(where, cells))
-	u := User{Where: where, Err: err, sourceLogins: read.sourceLogins, forUnrelatedSite: read.forUnrelatedSite}
+func (s *sheet) newFailedUser(o Options, row csvRow, err error) User {
+	cells := row.cells
+	read := o.newUser(s.newRecord(row.where(), cells))
+	u := User{Where: row.where(), Err: err, sourceLogins: read.sourceLogins, forUnrelatedSite: read.forUnrelatedSite}
 	if len(cells) <= len(s.header) {
 		return u
 	}
@@ -159,46 +162,6 @@ func (s *sheet) cellContainsRow(text string, column int) bool {
 		cells = nil
 	}
 	return false
-}
-
-// A suspectRowRange is a range of rows that may be lines of a cell with unbalanced quotes.
-type suspectRowRange struct {
-	brokenCellRow, brokenCellColumn int // the position of the cell with unbalanced quotes
-	lastRow                         int // the last row of the range
-	lastOddQuoteRow                 int // the file's last row with an odd number of quotes; computed once, at the first broken cell
-}
-
-func (r suspectRowRange) errorIfContains(row int) error {
-	if row > r.lastRow {
-		return nil
-	}
-	return fmt.Errorf("may be a line of the cell in row %d, %s, whose quotes do not match: correct that cell", r.brokenCellRow, columnName(r.brokenCellColumn))
-}
-
-// markSuspectRows records which later rows may really be lines of a cell with unbalanced quotes. That cell is in the given column of the
-// row just read, and text is the raw text of that row. The cell may extend to the last row with an odd number of quotes. If the cell's
-// quote is still open and no such row follows, it may extend to the end of the file.
-func (s *sheet) markSuspectRows(text string, column int) {
-	oneLine := []string{fieldName, fieldURL, fieldUsername, fieldPassword, fieldStandbyUsername, fieldStandbyPassword}
-	if s.row <= s.suspectRows.lastRow || (column < len(s.fieldsByColumn) && slices.Contains(oneLine, s.fieldsByColumn[column])) {
-		return
-	}
-
-	open := s.countQuotes(text)%2 == 1
-	if !open && strings.HasSuffix(strings.TrimRight(text, s.separator+" \n"), `"`) {
-		return
-	}
-
-	if s.suspectRows.brokenCellRow == 0 {
-		s.suspectRows.lastOddQuoteRow = s.lastOddQuoteRow()
-	}
-
-	s.suspectRows.brokenCellRow = s.row
-	s.suspectRows.brokenCellColumn = column
-	s.suspectRows.lastRow = s.suspectRows.lastOddQuoteRow
-	if open && s.suspectRows.lastRow <= s.row {
-		s.suspectRows.lastRow = math.MaxInt
-	}
 }
 
 // findStrayLoginColumn returns the first column that seems to hold a login in a row without a user, or -1.

@@ -25,6 +25,7 @@ type Options struct {
 	LabelsByField   map[string]string // the column or key to read each field from; "" means ignore the field
 	NameTemplate    string            // template for names, or empty for {name}
 	DateOrder       string            // dmy, mdy or ymd, or empty to refuse ambiguous dates
+	Encoding        string            // the encoding of a file without a byte-order mark, or empty for UTF-8
 	Now             time.Time
 
 	AllowedHosts []string // the mount's allowed_hosts, if known; they decide between several addresses in one cell
@@ -33,7 +34,7 @@ type Options struct {
 // A ParsedSource is the content of a file or a KV folder.
 type ParsedSource struct {
 	Users []User
-	Notes []string // messages about input that was skipped or guessed at
+	Notes []string // messages about input that was skipped
 }
 
 func (s *ParsedSource) noteIgnored(names []string) {
@@ -56,10 +57,9 @@ type User struct {
 	forUnrelatedSite   bool // the login was skipped because it belongs, or may belong, to another site
 	hostDisallowed     bool // the mount does not allow the server_url
 
-	parts                 nameParts
-	nameSourceField       string       // the field that supplied the integration's name; empty if a KV path supplied it
-	legacyIntegrationName secret.Value // the name as older agents stored it, which did not spell letters such as ß in ASCII
-	nameErr               error        // why the user cannot be created under its name; it does not matter if the user is already stored
+	parts           nameParts
+	nameSourceField string // the field that supplied the integration's name; empty if a KV path supplied it
+	nameErr         error  // why the user cannot be created under its name; it does not matter if the user is already stored
 }
 
 // A record is one CSV row or one KV secret.
@@ -99,6 +99,8 @@ func (u User) get(field string) string { return u.valuesByField[field].Reveal() 
 
 // integrationName returns the name of the integration. The name could be a misplaced password, so use nameUnlessPasswordLike in messages.
 func (u User) integrationName() string { return u.get(fieldName) }
+
+func (u User) hasTooLongName() bool { return len(u.integrationName()) > account.MaxNameLength }
 
 func (u User) serverURL() string { return u.get(fieldURL) }
 
@@ -319,7 +321,8 @@ func (u User) nameUnlessPasswordLike() string {
 // nameForFailureMessage returns the name to display for a user whose import failed, or "" if the name might be a password. It is stricter
 // than nameUnlessPasswordLike: swapped columns are a likely cause of failure, so the password cell must also look like a password.
 func (u User) nameForFailureMessage() string {
-	if !u.columnsSeemRight || u.nameSourceField == "" { // if the name came from a KV path, the caller shows that path instead
+	// The caller then shows the row or the KV path. It does so for a name that came from that path, and for one that is too long for a table.
+	if !u.columnsSeemRight || u.nameSourceField == "" || u.hasTooLongName() {
 		return ""
 	}
 	return u.nameUnlessPasswordLike()

@@ -10,12 +10,12 @@ import (
 	"strings"
 	"time"
 	"unicode"
-	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
 
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/input"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -41,11 +41,9 @@ func parsePodURL(text string) (string, error) {
 	return "", errors.New("must be the pod's address, such as https://abcd.fa.us2.oraclecloud.com")
 }
 
-func isInvisible(r rune) bool { return r == utf8.RuneError || !unicode.IsPrint(r) }
-
 // ParseUsername returns the name of an Oracle user in the form in which it is stored.
 func ParseUsername(text string) (string, error) {
-	if strings.Contains(text, ":") || strings.ContainsFunc(text, isInvisible) {
+	if strings.Contains(text, ":") || strings.ContainsFunc(text, input.IsInvisible) {
 		return "", errors.New("must not contain a colon or an invisible character")
 	}
 	return normalizeUsername(text), nil
@@ -65,7 +63,7 @@ var (
 // CheckPassword returns text unchanged, or an error if it is probably not the password, so that a login with it would fail.
 func CheckPassword(text string) (string, error) {
 	switch {
-	case strings.ContainsFunc(text, isInvisible):
+	case strings.ContainsFunc(text, input.IsInvisible):
 		return "", errors.New("contains a line break or another invisible character: remove it")
 	case keePassReference.MatchString(text):
 		return "", errors.New("is a reference to another KeePass entry: replace it with the password")

@@ -21,10 +21,6 @@ func TestSecretFilesAcceptCommonEncodings(t *testing.T) {
 			wide, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(text + "\r\n")
 			return wide
 		},
-		"as UTF-16 without a mark": func(text string) string {
-			wide, _ := unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM).NewEncoder().String(text + "\r\n")
-			return wide
-		},
 	} {
 		for _, kind := range httpTypes() {
 			fake := &receiverfake.Fake{Type: string(kind), Secrets: []string{signingSecret}, RoutingKey: routingKey}

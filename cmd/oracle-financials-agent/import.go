@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -37,6 +36,11 @@ integration is named after the path of the KV secret, or in a file after the use
 Use --map if your columns have other names. The exports of KeePass, KeePassXC, Bitwarden, 1Password,
 LastPass, Chrome and CyberArk work without it. If a row or secret has the URL of another site,
 its password is never sent to a pod.
+
+The file is UTF-8, or UTF-16 with a byte-order mark; name any other encoding with --encoding. Its
+separator is a comma, semicolon, tab or vertical bar, or the one in Excel's line sep=. Up to 50 rows
+may be above the headings. Dates can be 2026-11-03, 3.11.2026, 3 Nov 2026 or Excel's day numbers,
+and a time without an offset is in UTC.
 
 The command needs an operator's token (deploy/policies/operator.hcl). With --kv, the token also
 needs the policy deploy/policies/import.hcl.
@@ -94,7 +98,7 @@ func importCommand(s *settings) *cobra.Command {
 				options.AllowedHosts = importer.AllowedHosts(ctx, c.engine, snapshot.Mounts[0].Path)
 				var source importer.ParsedSource
 				if fromFile {
-					source, err = importer.ReadCSV(bytes.NewReader(data), options)
+					source, err = importer.ReadCSV(data, options)
 				} else {
 					source, err = c.readKV(ctx, kv, options)
 				}
@@ -113,6 +117,7 @@ func importCommand(s *settings) *cobra.Command {
 	flags.StringArrayVar(&mapped, "map", nil, "`FIELD=LABEL` reads the field from the column or key LABEL, and FIELD= ignores it; can be repeated")
 	flags.StringVar(&options.NameTemplate, "name", "", "`TEMPLATE` for the names of integrations, with {name}, {username} and {pod} (default {name})")
 	flags.StringVar(&options.DateOrder, "date-order", "", "`ORDER` of dates such as 03/11/2026: dmy, mdy or ymd (default: refuse ambiguous dates)")
+	flags.StringVar(&options.Encoding, "encoding", "", "`NAME` of the file's encoding, such as windows-1252 or shift_jis (default UTF-8)")
 	flags.BoolVar(&retry, "retry-refused", false, "try again the passwords that Oracle has rejected, as far as operator_login_budget allows")
 	s.dryRunFlag(cmd)
 	return cmd
@@ -145,8 +150,10 @@ func importDefaults(args []string) (map[string]string, error) {
 	}
 	defer func() { _ = file.Close() }()
 
-	values["ca_cert"], _, err = importer.ReadText(file)
-	return values, err
+	if values["ca_cert"], _, err = importer.ReadText(file); err != nil {
+		return nil, fmt.Errorf("read the file of ca_cert: %w: name a file of PEM certificates in UTF-8", err)
+	}
+	return values, nil
 }
 
 // openError describes a failure to open a file. It omits the path, which could be a secret passed as the wrong argument.

@@ -9,6 +9,9 @@ import (
 	"io"
 	"os"
 	"strings"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
 // Maximum number of bytes to read from an input file. Real passwords and certificates are much smaller.
@@ -29,6 +32,11 @@ func open(label, path string, stdin io.Reader) (io.ReadCloser, error) {
 	return file, nil
 }
 
+// decoded returns a reader that removes a byte-order mark, and converts UTF-16 after its mark to UTF-8. Other bytes pass unchanged.
+func decoded(source io.Reader) io.Reader {
+	return transform.NewReader(source, unicode.BOMOverride(transform.Nop))
+}
+
 func readPassword(path string, stdin io.Reader) (string, error) {
 	return readSecret("password", path, stdin)
 }
@@ -42,14 +50,19 @@ func readSecret(label, path string, stdin io.Reader) (string, error) {
 	}
 	defer source.Close()
 
-	line, err := bufio.NewReader(io.LimitReader(source, maxPassword)).ReadString('\n')
+	line, err := bufio.NewReader(io.LimitReader(decoded(source), maxPassword+1)).ReadString('\n')
 	if err != nil && !errors.Is(err, io.EOF) {
 		return "", fmt.Errorf("read the %s: %w", label, err)
 	}
 
 	secret := strings.TrimRight(line, "\r\n")
-	if secret == "" {
+	switch {
+	case secret == "":
 		return "", fmt.Errorf("the %s is empty: put it on the first line of the file or of standard input", label)
+	case len(secret) > maxPassword:
+		return "", fmt.Errorf("the %s is longer than %d bytes: name the right file", label, maxPassword)
+	case strings.ContainsAny(secret, "\x00\uFFFD"): // U+FFFD also matches invalid UTF-8
+		return "", fmt.Errorf("the %s is neither UTF-8 nor UTF-16 with a byte-order mark: save the file as UTF-8", label)
 	}
 	return secret, nil
 }
@@ -62,7 +75,7 @@ func readCertificate(path string, stdin io.Reader) (string, error) {
 	}
 	defer source.Close()
 
-	content, err := io.ReadAll(io.LimitReader(source, maxCertificate))
+	content, err := io.ReadAll(io.LimitReader(decoded(source), maxCertificate))
 	if err != nil {
 		return "", fmt.Errorf("read the certificate: %w", err)
 	}

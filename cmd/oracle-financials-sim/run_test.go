@@ -121,6 +121,10 @@ func TestReadPassword(t *testing.T) {
 		"secret\n":        "secret",
 		"secret\r\nmore":  "secret",
 		" with spaces \n": " with spaces ",
+
+		"\uFEFFsecret\r\n":                  "secret",
+		"\xff\xfep\x00\xfc\x00\r\x00\n\x00": "pü",
+		"\xfe\xff\x00p\x00\xfc":             "pü",
 	} {
 		if got, err := readPassword("-", strings.NewReader(stdin)); err != nil || got != want {
 			t.Errorf("password of %q = %q, %v; want %q", stdin, got, err, want)
@@ -130,6 +134,13 @@ func TestReadPassword(t *testing.T) {
 	for _, stdin := range []string{"", "\n", "\nsecret"} {
 		if _, err := readPassword("-", strings.NewReader(stdin)); err == nil {
 			t.Errorf("an empty first line in %q is a password", stdin)
+		}
+	}
+	for stdin, want := range map[string]string{
+		"p\x00w\x00": "save the file as UTF-8", "Gr\xfcn": "save the file as UTF-8", strings.Repeat("x", maxPassword+1): "longer than",
+	} {
+		if _, err := readPassword("-", strings.NewReader(stdin)); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("password of %.10q: error = %v, want %q", stdin, err, want)
 		}
 	}
 	if _, err := readPassword(t.TempDir()+"/none", nil); err == nil {

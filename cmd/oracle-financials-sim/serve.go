@@ -7,9 +7,9 @@ import (
 	"io"
 	"net"
 	"os"
-	"path/filepath"
 	"strings"
 
+	"github.com/natefinch/atomic"
 	"github.com/spf13/pflag"
 
 	"vault-plugin-secrets-oracle-financials/oraclesim"
@@ -184,7 +184,7 @@ func (o serveOptions) applications(stdin io.Reader) ([]oraclesim.Application, er
 // writeFiles writes --ca-file and then --ready-file, so that a script that waits for the ready file can rely on the CA file.
 func (o serveOptions) writeFiles(sim *oraclesim.Server) error {
 	if o.caFile != "" {
-		if err := replaceFile(o.caFile, sim.CACertPEM()); err != nil {
+		if err := replaceFile(o.caFile, string(sim.CACertPEM())); err != nil {
 			return fmt.Errorf("write the authority's certificate: %w", err)
 		}
 	}
@@ -194,7 +194,7 @@ func (o serveOptions) writeFiles(sim *oraclesim.Server) error {
 		if sim.DomainURL() != "" {
 			addresses += fmt.Sprintf("domain=%s\n", sim.DomainURL())
 		}
-		if err := replaceFile(o.readyFile, []byte(addresses)); err != nil {
+		if err := replaceFile(o.readyFile, addresses); err != nil {
 			return fmt.Errorf("write the ready file: %w", err)
 		}
 	}
@@ -233,21 +233,10 @@ func (o serveOptions) printSummary(w io.Writer, sim *oraclesim.Server) {
 	}
 }
 
-// replaceFile writes a file atomically.
-func replaceFile(path string, content []byte) (err error) {
-	temporary, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".*")
-	if err != nil {
+// replaceFile writes a file atomically, and lets every user read it.
+func replaceFile(path, content string) error {
+	if err := atomic.WriteFile(path, strings.NewReader(content)); err != nil {
 		return err
 	}
-	defer func() {
-		if err != nil {
-			_ = os.Remove(temporary.Name())
-		}
-	}()
-
-	_, err = temporary.Write(content)
-	if err = errors.Join(err, temporary.Chmod(0o644), temporary.Close()); err != nil {
-		return err
-	}
-	return os.Rename(temporary.Name(), path)
+	return os.Chmod(path, 0o644) //nolint:gosec // G302: neither the certificate nor the addresses are secret
 }

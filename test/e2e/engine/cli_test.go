@@ -38,9 +38,12 @@ func TestCommandLineWritesPatchesAndLists(t *testing.T) {
 	written := []string{"server_url=" + pod.URL(), "username=" + e2etest.User, "ca_cert=@ca.pem", "modules=GL,Accounts Payable", "timeout=40s"}
 
 	vault(true, append([]string{"write", gl, "password=@editor.txt"}, written...)...)
-	// The password is the same in each encoding that an editor may use.
-	for _, file := range []string{"password.txt", "notepad.txt", "powershell.txt"} {
+	// The password is the same with and without a byte-order mark. The command garbles UTF-16, so the engine refuses that.
+	for _, file := range []string{"password.txt", "notepad.txt"} {
 		vault(true, append([]string{"write", gl, "password=@" + file}, written...)...)
+	}
+	if got := vault(false, append([]string{"write", gl, "password=@powershell.txt"}, written...)...); !strings.Contains(got, "save the file as UTF-8") {
+		t.Errorf("a password in UTF-16 gets %q, want advice to save the file as UTF-8", got)
 	}
 	m.Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"password": password, "credential_version": 1})
 	vault(true, "patch", gl, "probes=GL=11.13.18.05/ledgersLOV?limit=1", "probes=AP=11.13.18.05/invoices?limit=1", "retry_attempts=1")

@@ -70,7 +70,7 @@ cp /etc/oracle-financials-agent/proxy-gl-prod.yaml /tmp/right
 sed -i s/listen:/lisen:/ /etc/oracle-financials-agent/proxy-gl-prod.yaml
 ! systemctl restart $proxy
 journalctl --sync
-journalctl --unit $proxy | grep 'did you mean listen?'
+journalctl --unit $proxy | grep 'lisen: is an unknown key'
 cp /tmp/right /etc/oracle-financials-agent/proxy-gl-prod.yaml
 systemctl restart $proxy
 systemctl is-active oracle-financials-agent.service oracle-financials-sweep.timer oracle-financials-copies@gl-prod.timer $proxy
