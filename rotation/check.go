@@ -15,11 +15,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// A Surveyor logs in to a pod and probes its modules.
-type Surveyor interface {
-	Survey(ctx context.Context, endpoint oracle.Endpoint, login oracle.Login, plans []oracle.ModuleProbes) oracle.SurveyResult
-}
-
 // ErrOtherAccount is returned if the entry's user or pod changed while the caller waited for the account's lock.
 var ErrOtherAccount = usererror.New(usererror.Conflict, "somebody else changed the user at the same time: read the status, then try again")
 
@@ -175,7 +170,7 @@ func (e *Engine) attemptForCheck(req CheckRequest, s account.Snapshot, credentia
 		Fingerprint:       credential.Fingerprint,
 		Policy:            s.Policy,
 		Login: func(ctx context.Context) oracle.SurveyResult {
-			return e.surveyor.Survey(ctx, credential.Endpoint, credential.Login, plans)
+			return e.oracle.Survey(ctx, credential.Endpoint, credential.Login, plans)
 		},
 		Permit:      req.Permit,
 		DirectoryID: s.Integration.DirectoryID,

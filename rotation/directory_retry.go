@@ -29,7 +29,7 @@ func (c *DirectoryClient) nextRetry(name string, now time.Time) (at time.Time, o
 
 // retryAndStoreHealth looks up a user under the lockout guard or sends a ping, and stores the result as the directory's health.
 func (c *DirectoryClient) retryAndStoreHealth(ctx context.Context, name string) error {
-	ctx, cancel := c.detach(ctx)
+	ctx, cancel := c.jobs.LoginContext(ctx)
 	defer cancel()
 
 	if _, onlyPing := c.nextRetry(name, clock.Now()); !onlyPing {
@@ -44,7 +44,7 @@ func (c *DirectoryClient) retryAndStoreHealth(ctx context.Context, name string) 
 
 	// An answer to the ping shows that the directory is reachable, but not that its login works. The next check tests the login.
 	look := oracle.LookupResult{Login: oracle.LoginUnproved}
-	if answer := c.verifier.pinger.Ping(ctx, d.target.Endpoint); answer.Delivery != oracle.Answered || answer.Outcome == oracle.Unavailable {
+	if answer := c.oracle.Ping(ctx, d.target.Endpoint); answer.Delivery != oracle.Answered || answer.Outcome == oracle.Unavailable {
 		look.Answer = answer
 	}
 

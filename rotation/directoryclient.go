@@ -25,30 +25,13 @@ import (
 // A lookup's answer is also stored as the directory's health. This file looks up one user. setpassword.go sets passwords in the
 // same two ways, and lookup_search.go sends the requests of the periodic rounds of lookups.
 
-// LookupClient looks up users in directories.
-type LookupClient interface {
-	LookUp(ctx context.Context, directory oracle.Directory, username string) oracle.LookupResult
-	LookUpByCachedToken(ctx context.Context, directory oracle.Directory, username string) (oracle.LookupResult, bool)
-	SearchByCachedToken(ctx context.Context, directory oracle.Directory, usernames []string) (oracle.UserSearchResult, bool)
-	// ForgetToken discards the directory's cached token, so that the next LookUp has to log in.
-	ForgetToken(directory oracle.Directory)
-}
-
 // DirectoryClient looks up users in directories. The lockout guard covers each directory's own logins.
 type DirectoryClient struct {
-	store        *store.Store
-	lookupClient LookupClient
-	verifier     *Verifier
-	detach       func(context.Context) (context.Context, context.CancelFunc)
-	logError     func(text string, args ...any)
-}
-
-// NewDirectoryClient returns a DirectoryClient. The detach function must return a context that outlives its parent, so that logins
-// can finish. A canceled login counts as unanswered, and two unanswered logins put the directory on hold.
-func NewDirectoryClient(s *store.Store, lookUps LookupClient, verifier *Verifier,
-	detach func(context.Context) (context.Context, context.CancelFunc), logError func(text string, args ...any),
-) *DirectoryClient {
-	return &DirectoryClient{s, lookUps, verifier, detach, logError}
+	vault    Vault
+	store    *store.Store
+	jobs     *jobs.Group
+	oracle   Oracle
+	verifier *Verifier
 }
 
 var (
@@ -86,9 +69,20 @@ func (c *DirectoryClient) LookupFuncFor(i account.Integration) LookupFunc {
 	return func(ctx context.Context) (TimedStatus, bool) {
 		look, err := c.lookUp(ctx, i)
 		if err != nil && !errors.Is(err, errDirectoryHeld) {
-			c.logError("directory lookup failed", "directory", i.Directory, "integration", i.Name, "error", err)
+			c.vault.Logger().Error("directory lookup failed", "directory", i.Directory, "integration", i.Name, "error", err)
 		}
 		return look.timedStatus(), err == nil && look.Answered()
+	}
+}
+
+// lookupAttempt returns an Attempt that looks up the integration's user, and has no password to send.
+func (c *DirectoryClient) lookupAttempt(i account.Integration, policy account.Policy) Attempt {
+	return Attempt{
+		IntegrationID:     i.ID,
+		CredentialVersion: i.CredentialVersion,
+		Policy:            policy,
+		DirectoryID:       i.DirectoryID,
+		Lookup:            c.LookupFuncFor(i),
 	}
 }
 
@@ -99,7 +93,7 @@ func (c *DirectoryClient) lookUp(ctx context.Context, i account.Integration) (ti
 		return timedLookup{}, err
 	}
 
-	look, hasToken := c.lookupClient.LookUpByCachedToken(ctx, d.target, i.Username)
+	look, hasToken := c.oracle.LookUpByCachedToken(ctx, d.target, i.Username)
 	if !hasToken {
 		return c.lookUpWithDetachedLogin(ctx, d, i)
 	}
@@ -132,7 +126,7 @@ func (c *DirectoryClient) lookUpWithDetachedLogin(ctx context.Context, d loadedD
 	backgroundCtx, _ := jobs.WithStorageIndexCopy(ctx) // goroutines must not share Vault's storage index
 	go func() {
 		defer close(healthSaved)
-		detached, cancel := c.detach(backgroundCtx)
+		detached, cancel := c.jobs.LoginContext(backgroundCtx)
 		defer cancel()
 
 		look, decision, err := c.lookUpByLogin(detached, d.Account(), lockout.ByEngine, i.Username, reload)
@@ -178,7 +172,7 @@ func (c *DirectoryClient) lookUpByLogin(
 		}
 
 		attempt := d.attempt(func(ctx context.Context) oracle.SurveyResult {
-			look.LookupResult = c.lookupClient.LookUp(ctx, d.target, username)
+			look.LookupResult = c.oracle.LookUp(ctx, d.target, username)
 			look.at = clock.Now()
 			return oracle.SurveyResult{Login: look.Login, Cause: look.Answer}
 		})
@@ -258,7 +252,7 @@ func (c *DirectoryClient) logInAndSaveHealth(ctx context.Context, name string, b
 func (c *DirectoryClient) Verify(
 	ctx context.Context, d account.Directory, target oracle.Directory, policy account.Policy, username string,
 ) (oracle.LookupResult, lockout.Decision, error) {
-	c.lookupClient.ForgetToken(target)
+	c.oracle.ForgetToken(target)
 
 	// Use the given secret instead of loading the directory under the account's lock, because a write may not have stored it yet.
 	given := func(ctx context.Context) (loadedDirectory, error) {
@@ -270,7 +264,7 @@ func (c *DirectoryClient) Verify(
 
 // checkClientSecret checks the client secret of an identity domain's directory, and stores the result as its health.
 func (c *DirectoryClient) checkClientSecret(ctx context.Context, name string) error {
-	ctx, cancel := c.detach(ctx)
+	ctx, cancel := c.jobs.LoginContext(ctx)
 	defer cancel()
 
 	d, err := c.load(ctx, name)
@@ -287,7 +281,7 @@ func (c *DirectoryClient) checkClientSecret(ctx context.Context, name string) er
 		return err
 	}
 
-	c.lookupClient.ForgetToken(d.target)
+	c.oracle.ForgetToken(d.target)
 	c.LogInToCacheToken(ctx, name)
 	return nil
 }
@@ -341,6 +335,6 @@ func (c *DirectoryClient) saveBackdatedHealth(ctx context.Context, d account.Dir
 	defer cancel()
 
 	if err := c.store.SaveBackdatedHealth(saveCtx, d, look, since, clock.Now()); err != nil {
-		c.logError("failed to store directory health", "directory", d.Name, "error", err)
+		c.vault.Logger().Error("failed to store directory health", "directory", d.Name, "error", err)
 	}
 }

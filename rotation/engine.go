@@ -9,7 +9,9 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/keylock"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
@@ -18,15 +20,20 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/tokens"
 )
 
-// Oracle is the set of requests that the engine sends to Oracle.
+// Oracle is the set of requests that the engine sends to Oracle. oracle.Client implements and documents them.
 type Oracle interface {
-	Pinger
-	Surveyor
-	LookupClient
-	PasswordSetter
-	tokens.Issuer
-	TokenSurveyor
-	tokens.CertificateKeeper
+	Ping(ctx context.Context, endpoint oracle.Endpoint) oracle.Answer
+	Survey(ctx context.Context, endpoint oracle.Endpoint, login oracle.Login, plans []oracle.ModuleProbes) oracle.SurveyResult
+	SurveyByToken(ctx context.Context, endpoint oracle.Endpoint, token secret.Value, plans []oracle.ModuleProbes) oracle.SurveyResult
+
+	LookUp(ctx context.Context, directory oracle.Directory, username string) oracle.LookupResult
+	LookUpByCachedToken(ctx context.Context, directory oracle.Directory, username string) (oracle.LookupResult, bool)
+	SearchByCachedToken(ctx context.Context, directory oracle.Directory, usernames []string) (oracle.UserSearchResult, bool)
+	SetPassword(ctx context.Context, directory oracle.Directory, userID, username string, password secret.Value) oracle.SetResponse
+	SetPasswordByCachedToken(ctx context.Context, directory oracle.Directory, userID, username string, password secret.Value) (oracle.SetResponse, bool)
+	ForgetToken(directory oracle.Directory)
+
+	tokens.Domain
 }
 
 // Vault is the part of Vault that the engine uses, apart from storage.
@@ -39,14 +46,7 @@ type Vault interface {
 
 // Engine checks and rotates the credentials of one mount, on request and on schedule.
 type Engine struct {
-	vault                 Vault
-	store                 *store.Store
-	cache                 *store.Cache
-	jobs                  *jobs.Group
-	verifier              *Verifier
-	directories           *DirectoryClient
-	tokens                *tokens.Manager
-	surveyor              Surveyor
+	dependencies
 	tokenChecker          *tokenChecker
 	rotator               *Rotator
 	sweeper               *sweep.Sweeper
@@ -73,7 +73,7 @@ type MountComponents struct {
 // NewMountComponents returns a MountComponents that is idle until its Engine is started. If client or jitter is nil, it uses a real client
 // or random jitter.
 func NewMountComponents(vault Vault, storage logical.Storage, client Oracle, jitter func() float64) MountComponents {
-	e := &Engine{vault: vault, jobs: jobs.NewGroup(), closeOracleClient: func() {}, directoriesChanged: make(chan struct{}, 1)}
+	e := &Engine{closeOracleClient: func() {}, directoriesChanged: make(chan struct{}, 1)}
 	if jitter == nil {
 		jitter = randomJitter
 	}
@@ -84,31 +84,29 @@ func NewMountComponents(vault Vault, storage logical.Storage, client Oracle, jit
 	}
 
 	// The store reports each changed entry, so that its work is scheduled again.
-	sweeper := sweep.NewSweeper(e)
+	e.sweeper = sweep.NewSweeper(e)
 	e.store = store.New(vault, storage, func(ref store.Reference) {
-		sweeper.Reschedule(ref.Label())
+		e.sweeper.Reschedule(ref.Label())
 		if ref.Kind == store.KindDirectory {
-			signal(e.directoriesChanged)
+			jobs.Signal(e.directoriesChanged)
 		}
 	})
-	e.sweeper = sweeper
-	e.cache = e.store.Cache()
 
 	// Each part is built from those before it.
-	e.verifier = NewVerifier(client, e.store)
-	logError := func(text string, args ...any) { vault.Logger().Error(text, args...) }
-	e.directories = NewDirectoryClient(e.store, client, e.verifier, e.jobs.LoginContext, logError)
+	e.vault = vault
+	e.oracle = client
+	e.cache = e.store.Cache()
+	e.jobs = jobs.NewGroup()
+	e.verifier = &Verifier{oracle: client, store: e.store, countResetTimes: map[account.ID]time.Time{}}
+	e.directories = &DirectoryClient{vault: vault, store: e.store, jobs: e.jobs, oracle: client, verifier: e.verifier}
 	e.tokens = tokens.NewManager(vault, e.store, e.jobs, client, e.directories)
-	e.surveyor = client
-	e.rotator = NewRotator(e.store, e.verifier, e.surveyor, e.directories, client, &passwordGenerator{vault, e.cache, jitter})
-
-	shared := dependencies{vault, e.store, e.cache, e.jobs, client, e.verifier, e.directories, e.tokens}
-	e.tokenChecker = &tokenChecker{shared}
-	writer := &Writer{dependencies: shared, tokenChecker: e.tokenChecker}
-	return MountComponents{Engine: e, Store: e.store, Writer: writer, Tokens: e.tokens, Sweeper: sweeper}
+	e.rotator = &Rotator{dependencies: e.dependencies, jitter: jitter}
+	e.tokenChecker = &tokenChecker{e.dependencies}
+	writer := &Writer{dependencies: e.dependencies, tokenChecker: e.tokenChecker}
+	return MountComponents{Engine: e, Store: e.store, Writer: writer, Tokens: e.tokens, Sweeper: e.sweeper}
 }
 
-// dependencies holds the lower layers that Writer and tokenChecker call.
+// dependencies holds the lower layers that Engine, Writer, Rotator and tokenChecker call.
 type dependencies struct {
 	vault       Vault
 	store       *store.Store
@@ -137,7 +135,7 @@ func (e *Engine) Start(ctx context.Context, _ *logical.InitializationRequest) er
 		loops.Go(func() {
 			for e.store.WaitForInvalidation(running) {
 				e.loadAndScheduleEntries(running)
-				signal(e.directoriesChanged)
+				jobs.Signal(e.directoriesChanged)
 			}
 		})
 		loops.Go(func() { e.store.RereadFailedWritesLoop(running) })
@@ -154,7 +152,7 @@ func (e *Engine) Start(ctx context.Context, _ *logical.InitializationRequest) er
 
 // runAuditPruneLoop deletes old audit events daily until ctx ends. It waits an hour first, so that it does not slow the start.
 func (e *Engine) runAuditPruneLoop(ctx context.Context) {
-	for delay := time.Hour; jobs.Sleep(ctx, delay); delay = account.Day {
+	for delay := time.Hour; clock.Sleep(ctx, delay); delay = account.Day {
 		if err := e.store.PruneAudit(ctx); err != nil {
 			e.vault.Logger().Warn("failed to delete old audit events", "error", err)
 		}

@@ -10,20 +10,12 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/passwordgen"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/oracle"
-	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// passwordGenerator implements PasswordGenerator with Vault's password policies and the built-in generator.
-type passwordGenerator struct {
-	vault  Vault
-	cache  *store.Cache
-	jitter func() float64
-}
-
-// Generate generates a password with the configured Vault password policy, or else with the built-in generator. If wide is set, the
+// generate generates a password with the configured Vault password policy, or else with the built-in generator. If wide is set, the
 // built-in generator uses all its special characters instead of only "-._", which Oracle's rules may not count as special.
-func (p *passwordGenerator) Generate(ctx context.Context, cred account.Credential, username string, wide bool) (secret.Value, error) {
-	rules := p.passwordRules(cred, username)
+func (r *Rotator) generate(ctx context.Context, cred account.Credential, username string, wide bool) (secret.Value, error) {
+	rules := r.passwordRules(cred, username)
 	policy := cred.Policy.PasswordPolicy
 	if policy == "" {
 		rules.Wide = wide
@@ -32,7 +24,7 @@ func (p *passwordGenerator) Generate(ctx context.Context, cred account.Credentia
 
 	made := true
 	password, err := passwordgen.Choose(func() (secret.Value, error) {
-		text, err := p.vault.System().GeneratePasswordFromPolicy(ctx, policy)
+		text, err := r.vault.System().GeneratePasswordFromPolicy(ctx, policy)
 		made = err == nil
 		return secret.New(text), err
 	}, rules)
@@ -47,11 +39,11 @@ func (p *passwordGenerator) Generate(ctx context.Context, cred account.Credentia
 }
 
 // passwordRules returns the rules for a new password: the policy's password length, and the identity domain's last known rules.
-func (p *passwordGenerator) passwordRules(cred account.Credential, username string) passwordgen.Rules {
+func (r *Rotator) passwordRules(cred account.Credential, username string) passwordgen.Rules {
 	rules := passwordgen.Rules{Length: cred.Policy.PasswordLength, Username: username}
 	d := cred.PasswordRules
 	if d == nil {
-		d = p.cache.LedgerOf(account.IDOf(username, cred.ServerURL)).PasswordRules()
+		d = r.cache.LedgerOf(account.IDOf(username, cred.ServerURL)).PasswordRules()
 	}
 
 	if d == nil {
@@ -81,9 +73,6 @@ func (p *passwordGenerator) passwordRules(cred account.Credential, username stri
 	return rules
 }
 
-// RetryDelayFactor returns a factor for the delay before a retry. It implements PasswordGenerator.
-func (p *passwordGenerator) RetryDelayFactor() float64 { return p.jitter() }
-
 func randomJitter() float64 {
 	//nolint:gosec // G404: it spreads retries and keeps no secret
 	return account.MinRetryJitter + rand.Float64()*(account.MaxRetryJitter-account.MinRetryJitter)
@@ -93,7 +82,7 @@ func randomJitter() float64 {
 // because an administrator may have corrected them.
 func (r *Rotator) generatePassword(ctx context.Context, cred account.Credential, wide bool) (secret.Value, error) {
 	username := cred.AccountToRotate().Username
-	password, err := r.source.Generate(ctx, cred, username, wide)
+	password, err := r.generate(ctx, cred, username, wide)
 	if err == nil || cred.RotationMethod != account.MethodDirectory {
 		return password, err
 	}
@@ -109,7 +98,7 @@ func (r *Rotator) generatePassword(ctx context.Context, cred account.Credential,
 	}
 
 	cred.PasswordRules = account.PasswordRules(user.Status)
-	return r.source.Generate(ctx, cred, username, wide)
+	return r.generate(ctx, cred, username, wide)
 }
 
 // regenerateIfRulesChanged returns cred with a newly generated password if the directory's password rules have changed. If the rotation's
@@ -121,7 +110,7 @@ func (r *Rotator) regenerateIfRulesChanged(
 		return cred, nil
 	}
 	cred.PasswordRules = account.PasswordRules(status)
-	password, err := r.source.Generate(ctx, cred, cred.AccountToRotate().Username, cred.Progress.GeneratedPasswordCount > 1)
+	password, err := r.generate(ctx, cred, cred.AccountToRotate().Username, cred.Progress.GeneratedPasswordCount > 1)
 	if err != nil {
 		return cred, err
 	}

@@ -72,14 +72,7 @@ func (e *Engine) LookUpResetUsers(ctx context.Context, name string, o PasswordRe
 			continue
 		}
 
-		look := Attempt{
-			IntegrationID:     integration.ID,
-			CredentialVersion: integration.CredentialVersion,
-			Policy:            policy,
-			DirectoryID:       integration.DirectoryID,
-			Lookup:            e.directories.LookupFuncFor(integration),
-		}
-		if err := e.verifier.Observe(ctx, integration.Account(), look); err != nil {
+		if err := e.verifier.Observe(ctx, integration.Account(), e.directories.lookupAttempt(integration, policy)); err != nil {
 			return err
 		}
 	}
@@ -227,7 +220,7 @@ func (e *Engine) setAndVerifyRandomPassword(
 	}
 
 	// There is only one login, so give the pod time to accept the password.
-	if !jobs.Sleep(ctx, account.PropagationDelay) {
+	if !clock.Sleep(ctx, account.PropagationDelay) {
 		return target.UnverifiedReport("the engine stopped before the login"), account.NotProved, nil
 	}
 	verification, err := e.rotator.verifyResetPassword(ctx, cred, password)
@@ -248,7 +241,7 @@ func failedReset(target account.PasswordResetTarget, outcome Outcome) account.Pa
 func (r *Rotator) setRandomPassword(ctx context.Context, cred account.Credential, status oracle.UserStatus) (secret.Value, Outcome) {
 	cred.PasswordRules = account.PasswordRules(status)
 	const wideAlphabet = true // no application gets this password
-	password, err := r.source.Generate(ctx, cred, cred.Current.Username, wideAlphabet)
+	password, err := r.generate(ctx, cred, cred.Current.Username, wideAlphabet)
 	if err != nil {
 		return password, Outcome{Failure: account.GeneratorFailed, Detail: usererror.Cause(err)}
 	}
@@ -256,7 +249,7 @@ func (r *Rotator) setRandomPassword(ctx context.Context, cred account.Credential
 	limited, cancel := context.WithTimeout(ctx, account.SetTimeout)
 	defer cancel()
 
-	setting, err := r.directories.setPassword(limited, r.setter, cred.Integration, status.ID, password)
+	setting, err := r.directories.setPassword(limited, cred.Integration, status.ID, password)
 	if err != nil {
 		return password, Outcome{Failure: account.NotDone, Detail: usererror.Cause(err)}
 	}

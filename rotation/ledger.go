@@ -20,7 +20,7 @@ func (v *Verifier) LockAccountMutex(ctx context.Context, user account.ID) (unloc
 func (v *Verifier) loadAndRepairLedger(ctx context.Context, user account.ID) (lockout.Ledger, error) {
 	ledger, err := v.store.LoadLedger(ctx, user)
 	if err != nil {
-		return lockout.Ledger{}, fmt.Errorf("read the login ledger: %w", err)
+		return lockout.Ledger{}, err
 	}
 
 	now := clock.Now()
@@ -37,7 +37,7 @@ func (v *Verifier) loadAndRepairLedger(ctx context.Context, user account.ID) (lo
 func (v *Verifier) updateLedgerWithLockHeld(ctx context.Context, user account.ID, change func(lockout.Ledger) lockout.Ledger) error {
 	ledger, err := v.store.LoadLedger(ctx, user)
 	if err != nil {
-		return fmt.Errorf("read the login ledger: %w", err)
+		return err
 	}
 	if err := v.store.StoreLedger(ctx, user, change(ledger)); err != nil {
 		return fmt.Errorf("note on the login ledger what was asked: %w", err)
@@ -66,7 +66,7 @@ func (v *Verifier) RecordUnverifiedPassword(ctx context.Context, user account.ID
 
 	ledger, err := v.store.LoadLedger(ctx, user)
 	if err != nil {
-		return false, fmt.Errorf("read the login ledger: %w", err)
+		return false, err
 	}
 
 	now := clock.Now()
@@ -111,7 +111,7 @@ func (v *Verifier) DeleteLedgerIfEmpty(ctx context.Context, user account.ID) err
 
 	ledger, err := v.store.LoadLedger(ctx, user)
 	if err != nil {
-		return fmt.Errorf("read the login ledger: %w", err)
+		return err
 	}
 	if !ledger.Empty() {
 		return nil

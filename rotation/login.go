@@ -20,28 +20,14 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/sweep"
 )
 
-// A Pinger tests whether a server answers, without sending a password.
-type Pinger interface {
-	Ping(ctx context.Context, endpoint oracle.Endpoint) oracle.Answer
-}
-
 // Verifier sends logins under the lockout guard. Every login goes through it.
 type Verifier struct {
-	pinger Pinger
+	oracle Oracle
 	store  *store.Store
 	locks  keylock.Locks[account.ID]
 
 	mu              sync.Mutex
 	countResetTimes map[account.ID]time.Time // when an operator last confirmed that Oracle counts from 0
-}
-
-// NewVerifier returns a Verifier.
-func NewVerifier(pinger Pinger, s *store.Store) *Verifier {
-	return &Verifier{
-		pinger:          pinger,
-		store:           s,
-		countResetTimes: map[account.ID]time.Time{},
-	}
 }
 
 // minLoginTime is the time that must remain before the deadline to start a login. A login that is cut off counts as unanswered.
@@ -239,7 +225,7 @@ func (v *Verifier) send(ctx context.Context, a Attempt, ping bool) (findings ora
 		deadline, _ := ctx.Deadline()
 		half, cancel := context.WithTimeout(ctx, time.Until(deadline)/2)
 		defer cancel()
-		answer := v.pinger.Ping(half, a.Endpoint)
+		answer := v.oracle.Ping(half, a.Endpoint)
 		if answer.Delivery != oracle.Answered {
 			return oracle.SurveyResult{Login: oracle.LoginUnproved, Cause: answer}, false
 		}
@@ -292,7 +278,7 @@ func (v *Verifier) storeOutcome(
 func (v *Verifier) previewDecision(ctx context.Context, user account.ID, by lockout.Initiator, a Attempt) (account.Verification, error) {
 	stored, err := v.store.LoadLedger(ctx, user)
 	if err != nil {
-		return account.Verification{}, fmt.Errorf("read the login ledger: %w", err)
+		return account.Verification{}, err
 	}
 	ledger := a.withoutStaleObservation(stored.WithFutureTimesClamped(clock.Now()))
 	return account.Verification{Ledger: ledger, Decision: a.allow(ctx, ledger, by), Began: clock.Now()}, nil

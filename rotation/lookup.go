@@ -96,7 +96,7 @@ func (v *Verifier) lookUpAndReloadLedger(
 	// Another process may have changed the ledger during the query.
 	stored, err := v.store.LoadLedger(ctx, user)
 	if err != nil {
-		return before, false, fmt.Errorf("read the login ledger: %w", err)
+		return before, false, err
 	}
 	ledger = a.withoutStaleObservation(stored)
 	if !answered {

@@ -8,7 +8,6 @@ import (
 	"golang.org/x/time/rate"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
-	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 )
 
 const (
@@ -43,7 +42,7 @@ func (p *lookupPacer) wait(ctx context.Context) bool {
 		if pause <= 0 {
 			return true
 		}
-		jobs.Sleep(ctx, pause)
+		clock.Sleep(ctx, pause)
 	}
 	return false
 }

@@ -9,7 +9,9 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/retry"
 	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
@@ -62,7 +64,7 @@ func (e *Engine) watchDomains(ctx context.Context) {
 		// Stop the watches of domains that are gone. The others read lookup_period again.
 		for url, w := range watches {
 			if domains[url] {
-				signal(w.rescheduled)
+				jobs.Signal(w.rescheduled)
 			} else {
 				w.stop()
 				delete(watches, url)
@@ -88,9 +90,7 @@ func (e *Engine) watchDomains(ctx context.Context) {
 			running.Go(func() { w.run(watchCtx, lookUpAtOnce) })
 		}
 
-		select {
-		case <-e.directoriesChanged:
-		case <-ctx.Done():
+		if !jobs.AwaitSignal(ctx, e.directoriesChanged) {
 			return
 		}
 	}
@@ -127,18 +127,18 @@ func (l *domainLookupLoop) run(ctx context.Context, first []string) {
 
 	// The first round is repeated for the integrations that got no answer, with a growing delay, even if lookup_period is 0.
 	unanswered := last.unansweredIntegrations
-	retryDelay := firstLookupRetry
-	retry := time.After(retryDelay)
+	rounds := 1
+	repeat := time.After(firstLookupRetry)
 	for ctx.Err() == nil {
 		select {
 		case <-l.nextRoundTimer(last):
 			last = l.runRound(ctx, l.integrations(), time.Time{})
 			silentSince = last.saveHealth(ctx, silentSince)
-		case <-retry:
+		case <-repeat:
 			if len(unanswered) > 0 {
 				unanswered = l.runRound(ctx, slices.Sorted(maps.Keys(unanswered)), started).unansweredIntegrations
-				retryDelay = min(2*retryDelay, maxLookupRetry)
-				retry = time.After(retryDelay)
+				rounds++
+				repeat = time.After(retry.Backoff(firstLookupRetry, maxLookupRetry, rounds))
 			}
 		case <-l.rescheduled:
 		case <-ctx.Done():
@@ -158,11 +158,4 @@ func (l *domainLookupLoop) nextRoundTimer(last *lookupRound) <-chan time.Time {
 		due = clock.Later(due, last.endedAt.Add(oneByOnePause))
 	}
 	return time.After(time.Until(due))
-}
-
-func signal(wake chan<- struct{}) {
-	select {
-	case wake <- struct{}{}:
-	default:
-	}
 }

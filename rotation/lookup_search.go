@@ -125,7 +125,7 @@ func (c *DirectoryClient) pollWithDirectoryToken(ctx context.Context, b batch) (
 		return search, true // report true, so that the caller sends no login, which would not help
 	}
 
-	search, hasToken = c.lookupClient.SearchByCachedToken(ctx, withoutExtraRequests(d.target), b.usernames())
+	search, hasToken = c.oracle.SearchByCachedToken(ctx, withoutExtraRequests(d.target), b.usernames())
 	if hasToken {
 		c.saveHealthAfterPoll(ctx, d.Directory, oracle.LookupResult{Login: oracle.LoginUnproved, Answer: search.Answer})
 	}
@@ -134,7 +134,7 @@ func (c *DirectoryClient) pollWithDirectoryToken(ctx context.Context, b batch) (
 
 // pollWithDirectoryLogin gets a token for a round by looking up one user, with one login of the directory under the lockout guard.
 func (c *DirectoryClient) pollWithDirectoryLogin(ctx context.Context, i account.Integration) (look oracle.LookupResult) {
-	ctx, cancel := c.detach(ctx)
+	ctx, cancel := c.jobs.LoginContext(ctx)
 	defer cancel()
 
 	d, err := c.loadPermitted(ctx, i)
@@ -145,7 +145,7 @@ func (c *DirectoryClient) pollWithDirectoryLogin(ctx context.Context, i account.
 	login := func(ctx context.Context) oracle.SurveyResult {
 		limited, cancel := context.WithTimeout(ctx, lookupTimeout)
 		defer cancel()
-		look = c.lookupClient.LookUp(limited, withoutExtraRequests(d.target), i.Username)
+		look = c.oracle.LookUp(limited, withoutExtraRequests(d.target), i.Username)
 
 		// Do not charge a login that got no answer. Rounds are so frequent that a short outage would otherwise put the directory on hold,
 		// and thereby stop rotations.

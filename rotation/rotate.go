@@ -1,9 +1,9 @@
 package rotation
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -68,7 +68,7 @@ func (r *Rotator) checkMayBegin(ctx context.Context, cred account.Credential, by
 func (r *Rotator) loadLedger(ctx context.Context, cred account.Credential) (lockout.Ledger, error) {
 	ledger, err := r.store.LoadLedger(ctx, cred.Account(*cred.AccountToRotate()))
 	if err != nil {
-		return lockout.Ledger{}, fmt.Errorf("read the login ledger: %w", err)
+		return lockout.Ledger{}, err
 	}
 	return ledger.OnlyFromDirectory(cred.LookupDirectoryID()), nil
 }
@@ -198,7 +198,7 @@ func (r *Rotator) sendOnce(ctx context.Context, cred account.Credential, status 
 
 	// Give proxies time to see the phase before their password ends.
 	isFirstRequest := sent.Progress.SetRequestCount == 1
-	if sent.MustPreannounceRotation && isFirstRequest && !jobs.Sleep(ctx, account.RotationNotice) {
+	if sent.MustPreannounceRotation && isFirstRequest && !clock.Sleep(ctx, account.RotationNotice) {
 		return r.handlePasswordNotSet(ctx, sent, Outcome{Failure: account.NotDone, Detail: "the engine stopped before it sent the password"})
 	}
 
@@ -277,14 +277,9 @@ func (r *Rotator) recordLostAnswer(ctx context.Context, cred account.Credential,
 // rotationStep returns a step that the history records as an event of the rotation. The result is the login to store as
 // the account's check, or nil to store none.
 func (r *Rotator) rotationStep(cred account.Credential, result *account.Verification, failed bool) store.RotationStep {
-	actor := cred.Progress.Actor
-	if actor == "" {
-		actor = account.ActorEngine
-	}
-
 	return store.RotationStep{
 		Kind:         account.EventRotation,
-		Actor:        actor,
+		Actor:        cmp.Or(cred.Progress.Actor, account.ActorEngine),
 		TestedSide:   account.SideStandby,
 		Verification: result,
 		Failed:       failed,
@@ -305,7 +300,7 @@ func (r *Rotator) promote(ctx context.Context, cred account.Credential, password
 // accounts. An operator can force the swap by requesting a rotation while the status reports what the standby lacks.
 func (r *Rotator) completedCredentialAndStep(cred account.Credential, password secret.Value, step store.RotationStep) (account.Credential, store.RotationStep) {
 	if cred.Standby != nil {
-		s, _ := r.store.Cache().Snapshot(cred.Owner.Name)
+		s, _ := r.cache.Snapshot(cred.Owner.Name)
 		justRequested := cred.Progress.By == lockout.ByOperator && cred.Progress.PhaseOrIdle() != account.PhaseUnverified
 		overruled := justRequested && len(s.StandbyLacks()) > 0
 		if !overruled && len(s.LostBySwap(step.Verification.Findings.Modules)) > 0 {
@@ -329,7 +324,7 @@ func (r *Rotator) abandon(ctx context.Context, cred account.Credential, outcome 
 // which showed the failure, or nil.
 func (r *Rotator) saveFailedRotation(ctx context.Context, cred, next account.Credential, outcome Outcome, result *account.Verification) (Outcome, error) {
 	now := clock.Now()
-	next = next.AfterFailedRotation(outcome.Failure, outcome.Detail, r.source.RetryDelayFactor(), now)
+	next = next.AfterFailedRotation(outcome.Failure, outcome.Detail, r.jitter(), now)
 	step := r.rotationStep(cred, result, true)
 	step.At = now
 	_, err := r.save(ctx, cred, next, step)
@@ -347,7 +342,7 @@ func (r *Rotator) refusedSince(
 	}
 	ledger, err := r.store.LoadLedger(ctx, user)
 	if err != nil {
-		return false, fmt.Errorf("read the login ledger: %w", err)
+		return false, err
 	}
 	return ledger.RejectedSince(fingerprint, since), nil
 }

@@ -27,7 +27,7 @@ func (e *Engine) PlanRotation(ctx context.Context, owner account.PasswordOwner) 
 	if outcome, err := r.checkMayBegin(ctx, cred, lockout.ByOperator); err != nil || outcome.Failure != account.NoFailure {
 		return outcome, err
 	}
-	if _, err := r.source.Generate(ctx, cred, cred.AccountToRotate().Username, false); err != nil {
+	if _, err := r.generate(ctx, cred, cred.AccountToRotate().Username, false); err != nil {
 		return Outcome{Failure: account.GeneratorFailed, Detail: usererror.Cause(err)}, nil
 	}
 	return r.checkLookupLoginAllowed(ctx, cred)

@@ -28,7 +28,7 @@ func (r *Rotator) checkMayReplacePassword(
 
 	now := clock.Now()
 	decision := lockout.Allow(ledger.ForRotatedPassword(), cred.Policy.Limits, lockout.ByOperator, now)
-	if s, found := r.store.Cache().Snapshot(cred.Owner.Name); decision.AtLastAttempt() && found && !s.PasswordUnusable(now) {
+	if s, found := r.cache.Snapshot(cred.Owner.Name); decision.AtLastAttempt() && found && !s.PasswordUnusable(now) {
 		return loginDeniedOutcome(decision), nil, nil
 	}
 
@@ -36,7 +36,7 @@ func (r *Rotator) checkMayReplacePassword(
 	defer cancel()
 
 	// Oracle answers a ping with 401. Any other answer may come from a web filter in front of the pod.
-	if answer := r.verifier.pinger.Ping(ctx, cred.Endpoint); answer.Outcome != oracle.Refused {
+	if answer := r.oracle.Ping(ctx, cred.Endpoint); answer.Outcome != oracle.Refused {
 		return Outcome{
 			Failure:   account.PodUnanswered,
 			Detail:    account.AnswerText(answer),
@@ -58,7 +58,7 @@ func (r *Rotator) checkNotChangedElsewhere(ctx context.Context, cred account.Cre
 
 	// Until a login verifies a single account's first rotation, applications keep reading the replaced password. So before that rotation,
 	// log in to test that a login is possible, whatever the directory shows.
-	s, found := r.store.Cache().Snapshot(cred.Owner.Name)
+	s, found := r.cache.Snapshot(cred.Owner.Name)
 	mustLogIn := cred.VerificationUrgent() && !s.PasswordUnusable(clock.Now())
 	if found && !mustLogIn && s.OracleHasStoredPassword(status, fingerprint, clock.Now()) {
 		return Outcome{}, nil, nil

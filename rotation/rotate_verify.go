@@ -7,7 +7,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
-	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
@@ -28,7 +27,7 @@ func (r *Rotator) verifyAfterPasswordSet(ctx context.Context, cred account.Crede
 			return Outcome{}, err
 		}
 	}
-	if !jobs.Sleep(ctx, account.PropagationDelay) {
+	if !clock.Sleep(ctx, account.PropagationDelay) {
 		return r.recordUnverifiedChange(ctx, cred, Outcome{})
 	}
 	return r.verifyAndSaveRotation(ctx, cred, test)
@@ -63,7 +62,7 @@ func (r *Rotator) verifyWithRetry(ctx context.Context, cred account.Credential, 
 
 	test.by = lockout.BySettling // retry on the engine's login budget; the operator may need theirs for a repair
 	decision := lockout.Allow(result.Ledger, cred.Policy.Limits, test.by, clock.Now())
-	if decision.Denial != lockout.Allowed || !jobs.Sleep(ctx, account.PropagationDelay) {
+	if decision.Denial != lockout.Allowed || !clock.Sleep(ctx, account.PropagationDelay) {
 		return result, nil
 	}
 
@@ -130,7 +129,7 @@ func (r *Rotator) verifyAndSaveRotation(ctx context.Context, cred account.Creden
 func (r *Rotator) recordUnverifiedChange(ctx context.Context, cred account.Credential, outcome Outcome) (Outcome, error) {
 	outcome.Failure = account.NotProved
 	now := clock.Now()
-	next := cred.AfterUnverifiedChange(false, now).WithSettleBackoff(r.source.RetryDelayFactor(), now)
+	next := cred.AfterUnverifiedChange(false, now).WithSettleBackoff(r.jitter(), now)
 
 	// The history gets an event only if the phase or the served password changes, and not for each further attempt that proves nothing.
 	step := store.RotationStep{}

@@ -20,38 +20,11 @@ import (
 // ErrRunning is returned if the same integration or directory is already being rotated.
 var ErrRunning = usererror.New(usererror.RotationOpen, "a rotation of this name is already running: try again when it has ended")
 
-// PasswordGenerator supplies a rotation with passwords and jitter.
-type PasswordGenerator interface {
-	// Generate generates a password according to cred.Policy.
-	Generate(ctx context.Context, cred account.Credential, username string, wide bool) (secret.Value, error)
-	// RetryDelayFactor returns a factor from 0.75 to 1.25 for the delay before a retry.
-	RetryDelayFactor() float64
-}
-
 // Rotator changes passwords in Oracle, and resolves interrupted changes.
 type Rotator struct {
-	store       *store.Store
-	verifier    *Verifier
-	surveyor    Surveyor
-	directories *DirectoryClient
-	setter      PasswordSetter
-	source      PasswordGenerator
-
-	mu      sync.Mutex
-	running map[account.PasswordOwner]bool
-}
-
-// NewRotator returns a Rotator.
-func NewRotator(s *store.Store, verifier *Verifier, surveyor Surveyor, directories *DirectoryClient, setter PasswordSetter, source PasswordGenerator) *Rotator {
-	return &Rotator{
-		store:       s,
-		verifier:    verifier,
-		surveyor:    surveyor,
-		directories: directories,
-		setter:      setter,
-		source:      source,
-		running:     map[account.PasswordOwner]bool{},
-	}
+	dependencies
+	jitter  func() float64 // returns a factor from 0.75 to 1.25 for the delay before a retry
+	running sync.Map       // the PasswordOwners whose rotation is running
 }
 
 // Outcome is the result of a call to the Rotator.
@@ -69,9 +42,8 @@ type Outcome struct {
 
 // Running reports whether this process is rotating the given integration or directory.
 func (r *Rotator) Running(owner account.PasswordOwner) bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.running[owner]
+	_, running := r.running.Load(owner)
+	return running
 }
 
 // runWithLockedCredential loads the credential of an integration or directory and passes it to work. While work runs, other rotations
@@ -79,11 +51,10 @@ func (r *Rotator) Running(owner account.PasswordOwner) bool {
 func (r *Rotator) runWithLockedCredential(
 	ctx context.Context, owner account.PasswordOwner, side account.Side, work func(cred account.Credential) (Outcome, error),
 ) (Outcome, error) {
-	end, err := r.markRunning(owner)
-	if err != nil {
-		return Outcome{}, err
+	if _, running := r.running.LoadOrStore(owner, true); running {
+		return Outcome{}, ErrRunning
 	}
-	defer end()
+	defer r.running.Delete(owner)
 
 	// The first load only shows which account to lock.
 	cred, err := r.load(ctx, owner)
@@ -114,22 +85,6 @@ func (r *Rotator) runWithLockedCredential(
 		return Outcome{}, err
 	}
 	return work(cred)
-}
-
-// markRunning marks a rotation as running until end is called. It returns ErrRunning if the owner already has one.
-func (r *Rotator) markRunning(owner account.PasswordOwner) (end func(), err error) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.running[owner] {
-		return nil, ErrRunning
-	}
-
-	r.running[owner] = true
-	return func() {
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		delete(r.running, owner)
-	}, nil
 }
 
 // load reads the credential of an integration or directory from storage.
@@ -246,10 +201,10 @@ func (r *Rotator) checkCredentialUnchanged(ctx context.Context, cred account.Cre
 // login tests a password by probing an integration's modules or, for a directory, by looking up a user.
 func (r *Rotator) login(ctx context.Context, cred account.Credential, login oracle.Login) oracle.SurveyResult {
 	if cred.Owner.Kind == account.OwnerIntegration {
-		return r.surveyor.Survey(ctx, cred.Endpoint, login, cred.Integration.SelectedModuleProbes())
+		return r.oracle.Survey(ctx, cred.Endpoint, login, cred.Integration.SelectedModuleProbes())
 	}
 	target := cred.DirectoryLogin
 	target.Login = login
-	look := r.directories.lookupClient.LookUp(ctx, target, cred.OwningDirectory.ProbeUser)
+	look := r.oracle.LookUp(ctx, target, cred.OwningDirectory.ProbeUser)
 	return oracle.SurveyResult{Login: look.Login, Cause: look.Answer}
 }

@@ -101,10 +101,8 @@ func (e *Engine) loadAndScheduleEntries(ctx context.Context) bool {
 			return true
 		}
 		e.vault.Logger().Error("sweep failed to load the mount from storage; will retry", "error", err)
-		select {
-		case <-ctx.Done():
+		if !clock.Sleep(ctx, loadRetry) {
 			return false
-		case <-time.After(loadRetry):
 		}
 	}
 }
@@ -200,12 +198,11 @@ func (e *Engine) saveReportedState(ctx context.Context, name string, now time.Ti
 	defer cancel()
 
 	return e.store.Update(ctx, store.IntegrationRef(name), func(tx *store.EntryWriter) error {
-		stored, found := e.cache.Integration(name)
+		snapshot, found := e.cache.Snapshot(name)
 		if !found || e.isCheckingOrRotating(name) {
 			return nil
 		}
 
-		snapshot := e.cache.SnapshotOfCached(name, stored)
 		reported, _ := account.StateAt(snapshot, now)
 		record := snapshot.EffectiveRecord()
 		if record.ReportedState == reported && !e.cache.HasUnsavedRead(name) {

@@ -14,12 +14,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 )
 
-// PasswordSetter asks directories to set passwords.
-type PasswordSetter interface {
-	SetPassword(ctx context.Context, directory oracle.Directory, userID, username string, password secret.Value) oracle.SetResponse
-	SetPasswordByCachedToken(ctx context.Context, directory oracle.Directory, userID, username string, password secret.Value) (oracle.SetResponse, bool)
-}
-
 // lookUpUser looks up the user's ID and the time at which the password was set. A user that changes its own password (MethodSelf) makes the
 // lookup itself, which also verifies its current password.
 func (r *Rotator) lookUpUser(ctx context.Context, cred account.Credential) (TimedStatus, Outcome, error) {
@@ -94,7 +88,7 @@ func (r *Rotator) lookUpWithUserPassword(ctx context.Context, cred account.Crede
 		Kind:          storedLogin,
 		BeforeSend:    func(ctx context.Context) error { return r.checkCredentialUnchanged(ctx, cred) },
 		Login: func(ctx context.Context) oracle.SurveyResult {
-			look.LookupResult = r.directories.lookupClient.LookUp(ctx, cred.SelfManagedLogin(), passwords.Username)
+			look.LookupResult = r.oracle.LookUp(ctx, cred.SelfManagedLogin(), passwords.Username)
 			look.at = clock.Now()
 			return oracle.SurveyResult{Login: look.Login, Cause: look.Answer}
 		},
@@ -123,7 +117,7 @@ func (r *Rotator) setNewPassword(ctx context.Context, cred account.Credential) (
 	if cred.RotationMethod == account.MethodSelf {
 		return r.changeOwnPassword(limited, cred)
 	}
-	return r.directories.setPassword(limited, r.setter, rotatingUser(cred), cred.Progress.UserID, cred.Progress.Password)
+	return r.directories.setPassword(limited, rotatingUser(cred), cred.Progress.UserID, cred.Progress.Password)
 }
 
 // changeOwnPassword sends the request in which a user changes its own password. An error means that the password was not changed.
@@ -143,7 +137,7 @@ func (r *Rotator) changeOwnPassword(ctx context.Context, cred account.Credential
 		Fingerprint:   fingerprint,
 		Policy:        cred.Policy,
 		Login: func(ctx context.Context) oracle.SurveyResult {
-			setting = r.setter.SetPassword(ctx, cred.SelfManagedLogin(), cred.Progress.UserID, passwords.Username, cred.Progress.Password)
+			setting = r.oracle.SetPassword(ctx, cred.SelfManagedLogin(), cred.Progress.UserID, passwords.Username, cred.Progress.Password)
 			return oracle.SurveyResult{Login: setting.Login, Cause: setting.Answer}
 		},
 	})
@@ -162,15 +156,13 @@ func (c *DirectoryClient) loadPermittedToSet(ctx context.Context, i account.Inte
 }
 
 // setPassword sets a user's password through the directory, if that is still permitted. An error means that nothing was sent.
-func (c *DirectoryClient) setPassword(
-	ctx context.Context, setter PasswordSetter, i account.Integration, userID string, password secret.Value,
-) (oracle.SetResponse, error) {
+func (c *DirectoryClient) setPassword(ctx context.Context, i account.Integration, userID string, password secret.Value) (oracle.SetResponse, error) {
 	d, err := c.loadPermittedToSet(ctx, i)
 	if err != nil {
 		return oracle.SetResponse{Result: oracle.SetNotDone}, err
 	}
 
-	if setting, hasToken := setter.SetPasswordByCachedToken(ctx, d.target, userID, i.Username, password); hasToken {
+	if setting, hasToken := c.oracle.SetPasswordByCachedToken(ctx, d.target, userID, i.Username, password); hasToken {
 		if setting.Result == oracle.SetDenied {
 			c.saveHealth(ctx, d.Directory, oracle.LookupResult{Login: setting.Login, Answer: setting.Answer})
 		}
@@ -180,7 +172,7 @@ func (c *DirectoryClient) setPassword(
 	// Without a token the request is a login of the directory, so it needs the lockout guard's permission.
 	setting := oracle.SetResponse{Result: oracle.SetNotDone}
 	send := func(ctx context.Context) oracle.SurveyResult {
-		setting = setter.SetPassword(ctx, d.target, userID, i.Username, password)
+		setting = c.oracle.SetPassword(ctx, d.target, userID, i.Username, password)
 		return oracle.SurveyResult{Login: setting.Login, Cause: setting.Answer}
 	}
 	verification, err := c.verifier.Verify(ctx, d.Account(), lockout.ByEngine, func(ctx context.Context) (_ Attempt, err error) {

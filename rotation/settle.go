@@ -226,20 +226,13 @@ func (r *Rotator) refreshObservation(ctx context.Context, cred account.Credentia
 		return nil
 	}
 
-	integration := rotatingUser(cred)
-	return r.verifier.observeWithLockHeld(ctx, cred.Account(*cred.AccountToRotate()), Attempt{
-		IntegrationID:     cred.OwnerID,
-		CredentialVersion: integration.CredentialVersion,
-		Policy:            cred.Policy,
-		DirectoryID:       integration.DirectoryID,
-		Lookup:            r.directories.LookupFuncFor(integration),
-	})
+	return r.verifier.observeWithLockHeld(ctx, cred.Account(*cred.AccountToRotate()), r.directories.lookupAttempt(rotatingUser(cred), cred.Policy))
 }
 
 // scheduleSettleRetry schedules another attempt to find out which password is valid.
 func (r *Rotator) scheduleSettleRetry(ctx context.Context, cred account.Credential, outcome Outcome) (Outcome, error) {
 	now := clock.Now()
-	next := cred.WithSettleBackoff(r.source.RetryDelayFactor(), now)
+	next := cred.WithSettleBackoff(r.jitter(), now)
 	next.LastError = outcome.Failure
 	next.LastErrorDetail = outcome.Detail
 	if outcome.RetryAt.IsZero() {
@@ -254,7 +247,7 @@ func (r *Rotator) markUnresolved(ctx context.Context, cred account.Credential, o
 	if cred.Progress.PhaseOrIdle() == account.PhaseUnresolved {
 		return r.scheduleSettleRetry(ctx, cred, outcome)
 	}
-	next := cred.WithSettleBackoff(r.source.RetryDelayFactor(), clock.Now())
+	next := cred.WithSettleBackoff(r.jitter(), clock.Now())
 	next.Progress.Phase = account.PhaseUnresolved
 	next.LastError = outcome.Failure
 	next.LastErrorDetail = outcome.Detail
@@ -305,7 +298,7 @@ func (r *Rotator) adoptCandidateIfAccepted(
 	case oracle.LoginRefused:
 		return Outcome{}, true, nil
 	case oracle.LoginUnanswered, oracle.LoginUnproved: // the answer proves nothing, so try again later
-		_, err = r.save(ctx, cred, cred.WithCandidateBackoff(r.source.RetryDelayFactor(), now), store.RotationStep{})
+		_, err = r.save(ctx, cred, cred.WithCandidateBackoff(r.jitter(), now), store.RotationStep{})
 		return Outcome{}, false, err
 	}
 

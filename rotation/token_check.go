@@ -9,7 +9,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
-	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
@@ -115,17 +114,7 @@ func (c *tokenChecker) refreshObservation(ctx context.Context, name string) erro
 	}
 	limited, cancel := c.jobs.LoginContext(ctx)
 	defer cancel()
-	return c.verifier.Observe(limited, s.Integration.Account(), c.baseAttempt(s))
-}
-
-func (c *tokenChecker) baseAttempt(s account.Snapshot) Attempt {
-	return Attempt{
-		IntegrationID:     s.Integration.ID,
-		CredentialVersion: s.Integration.CredentialVersion,
-		Policy:            s.Policy,
-		DirectoryID:       s.Integration.DirectoryID,
-		Lookup:            c.directories.LookupFuncFor(s.Integration),
-	}
+	return c.verifier.Observe(limited, s.Integration.Account(), c.directories.lookupAttempt(s.Integration, s.Policy))
 }
 
 // ReadToken returns a token for a reader. If the identity domain has begun or stopped refusing the user since the last check, ReadToken
@@ -170,11 +159,6 @@ func (e *Engine) ReadToken(ctx context.Context, name string, entry store.Integra
 	}
 
 	return token, err
-}
-
-// A TokenSurveyor probes a pod's modules with an access token.
-type TokenSurveyor interface {
-	SurveyByToken(ctx context.Context, endpoint oracle.Endpoint, token secret.Value, plans []oracle.ModuleProbes) oracle.SurveyResult
 }
 
 var errPasswordGoesFirst = errors.New("no token is tested before the password")
@@ -269,7 +253,7 @@ func (c *tokenChecker) surveyByToken(
 	defer cancel()
 
 	snapshot := c.cache.SnapshotWithoutCheckResults(name, entry)
-	attempt := c.baseAttempt(snapshot)
+	attempt := c.directories.lookupAttempt(snapshot.Integration, snapshot.Policy)
 	attempt.TokenKind = snapshot.TokenLoginKind()
 	attempt.SkipChargeIfRefused = test.skipChargeIfRefused
 	findings, decision, err := c.verifier.VerifyToken(ctx, entry.Account(), test.by, attempt, func(ctx context.Context) oracle.SurveyResult {
@@ -291,13 +275,8 @@ func (c *tokenChecker) surveyByToken(
 // saveTokenRecord stores the result of a token check, unless the user, the signer or the client secret has changed.
 func (c *tokenChecker) saveTokenRecord(ctx context.Context, name string, of lockout.Subject, change account.RecordUpdate) error {
 	return c.store.Update(ctx, store.IntegrationRef(name), func(tx *store.EntryWriter) error {
-		stored, found := c.cache.Integration(name)
-		if !found {
-			return nil
-		}
-
-		before := c.cache.SnapshotOfCached(name, stored)
-		if before.Token == nil || before.TokenSubject() != of {
+		before, found := c.cache.Snapshot(name)
+		if !found || before.Token == nil || before.TokenSubject() != of {
 			return nil
 		}
 

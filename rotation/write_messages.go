@@ -22,8 +22,8 @@ const standbyPrefix = "standby account: "
 
 // withStandbyAccountPrefix prefixes a user error with "standby account".
 func withStandbyAccountPrefix(err error) error {
-	var user *usererror.Error
-	if !errors.As(err, &user) {
+	user, ok := errors.AsType[*usererror.Error](err)
+	if !ok {
 		return err
 	}
 	marked := *user

@@ -153,7 +153,7 @@ func (w *Writer) lookUpInNewDirectory(ctx context.Context, p plannedWrite, login
 		if s == nil || verification != nil {
 			return
 		}
-		if err := w.verifier.Observe(ctx, s.Integration.Account(), w.tokenChecker.baseAttempt(*s)); err != nil {
+		if err := w.verifier.Observe(ctx, s.Integration.Account(), w.directories.lookupAttempt(s.Integration, s.Policy)); err != nil {
 			w.vault.Logger().Warn("lookup in the integration's new directory failed", "integration", p.Name, "error", err)
 		}
 	}

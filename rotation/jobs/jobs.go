@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 const (
@@ -84,9 +86,9 @@ func (g *Group) Stop(teardown func()) {
 		defer idle()
 		g.running.Wait()
 	}()
-	Sleep(busy, stopGrace)
+	clock.Sleep(busy, stopGrace)
 	g.cancel()
-	Sleep(busy, cancelGrace)
+	clock.Sleep(busy, cancelGrace)
 }
 
 // LoginContext returns the context for a login. Canceling ctx does not cancel the login, because the lockout guard would have to count an
@@ -130,12 +132,23 @@ func WithStorageIndexCopy(ctx context.Context) (own context.Context, ended func(
 	}
 }
 
-// Sleep waits for d. It returns false if ctx ends first.
-func Sleep(ctx context.Context, d time.Duration) bool {
+// Signal wakes the receiver of a channel that has a buffer of one. It never blocks.
+func Signal(to chan<- struct{}) {
 	select {
-	case <-time.After(d):
+	case to <- struct{}{}:
+	default:
+	}
+}
+
+// AwaitSignal waits for a Signal. It returns false if ctx ends first.
+func AwaitSignal(ctx context.Context, from <-chan struct{}) bool {
+	select {
+	case <-from:
 		return true
 	case <-ctx.Done():
 		return false
 	}
 }
+
+// Sleep is clock.Sleep.
+func Sleep(ctx context.Context, d time.Duration) bool { return clock.Sleep(ctx, d) }

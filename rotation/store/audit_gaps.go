@@ -130,7 +130,7 @@ func (s *Store) flushAuditQueue(ctx context.Context) error {
 	err := s.storeAuditEvents(ctx, events...)
 	if err != nil {
 		s.unsavedAuditEvents.add(events...)
-		signal(s.writeFailed)
+		jobs.Signal(s.writeFailed)
 	}
 	return err
 }

@@ -11,6 +11,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 )
 
 // maxLoads limits how often Load starts over because of concurrent writes.
@@ -173,7 +174,7 @@ func (c *Cache) invalidate() {
 	defer c.mu.Unlock()
 	c.loaded = false
 	c.fullInvalidationCount++
-	signal(c.reloadNeeded)
+	jobs.Signal(c.reloadNeeded)
 }
 
 // read loads the whole mount. It loads integrations last for speed: caching a policy, directory or signer scans every integration
@@ -208,18 +209,11 @@ func (c *Cache) readRecord(ctx context.Context, name string) (cachedRecordEntry,
 	return entry.results(), err
 }
 
-// signal sends on a channel without blocking.
-func signal(to chan<- struct{}) {
-	select {
-	case to <- struct{}{}:
-	default:
-	}
-}
-
 func newCache(d jsonStorage) *Cache {
 	return &Cache{
 		disk:              d,
 		mountData:         emptyMount(),
+		stale:             map[string]int64{},
 		deletionRevisions: map[string]int64{},
 		recordWriteFailed: map[string]bool{},
 		loadSemaphore:     make(chan struct{}, 1),

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 )
 
@@ -47,17 +48,13 @@ func (c *Cache) markStale(key string) {
 
 	if len(c.stale) >= maxStale {
 		c.loaded = false
-		c.stale = nil
+		clear(c.stale)
 		c.fullInvalidationCount++
-	}
-
-	if c.stale == nil {
-		c.stale = map[string]int64{}
 	}
 
 	c.keyInvalidationCount++
 	c.stale[key] = c.keyInvalidationCount
-	signal(c.reloadNeeded)
+	jobs.Signal(c.reloadNeeded)
 }
 
 // reloadStaleKeys reads the keys that other nodes have invalidated. If this node writes to the cache in the meantime, it changes nothing
@@ -105,25 +102,13 @@ func (c *Cache) accountOfLedger(key string) account.ID {
 
 // WaitForInvalidation blocks until the cache needs a Load. It returns false if ctx ends first.
 func (s *Store) WaitForInvalidation(ctx context.Context) bool {
-	select {
-	case <-s.cache.reloadNeeded:
-		return true
-	case <-ctx.Done():
-		return false
-	}
+	return jobs.AwaitSignal(ctx, s.cache.reloadNeeded)
 }
 
 // RereadFailedWritesLoop reads each integration again a minute after a write of it failed, because Raft may commit a write after
 // it has reported an error. It returns when ctx ends.
 func (s *Store) RereadFailedWritesLoop(ctx context.Context) {
-	for {
-		select {
-		case <-s.creds.writeFailed:
-		case <-ctx.Done():
-		}
-		if !jobs.Sleep(ctx, time.Minute) {
-			return
-		}
+	for jobs.AwaitSignal(ctx, s.creds.writeFailed) && clock.Sleep(ctx, time.Minute) {
 		for _, name := range s.creds.failedWrites() {
 			s.reload(ctx, IntegrationRef(name))
 		}

@@ -3,7 +3,6 @@ package store
 import (
 	"cmp"
 	"context"
-	"maps"
 	"slices"
 	"time"
 
@@ -34,10 +33,7 @@ const (
 
 // PasswordsEnd returns password_end_date as a time, or zero for PasswordsNeverEnd.
 func (c Config) PasswordsEnd() time.Time {
-	at, err := time.Parse(time.DateOnly, cmp.Or(c.PasswordEndDate, DefaultPasswordEnd))
-	if err != nil { // the value is PasswordsNeverEnd
-		return time.Time{}
-	}
+	at, _ := time.Parse(time.DateOnly, cmp.Or(c.PasswordEndDate, DefaultPasswordEnd)) // fails only for PasswordsNeverEnd
 	return at
 }
 
@@ -97,12 +93,9 @@ func (s *Store) RemovePolicy(ctx context.Context, name string) error {
 func (c *Cache) PolicyNames() []string {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	names := slices.Collect(maps.Keys(c.policies))
-	if !slices.Contains(names, DefaultPolicyName) {
-		names = append(names, DefaultPolicyName)
-	}
+	names := append(sortedKeys(c.policies), DefaultPolicyName)
 	slices.Sort(names)
-	return names
+	return slices.Compact(names)
 }
 
 // ChangeConfig applies change to the settings and stores the result.

@@ -10,6 +10,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 )
 
 // credsCache keeps the passwords that applications read in the active node's memory. Reading them from storage would cut throughput by a
@@ -17,11 +18,10 @@ import (
 // maxReadGap without reads, because this process may have been suspended while another node became active.
 type credsCache struct {
 	mu              sync.RWMutex
-	on              bool
-	lastReadAt      time.Time // time of the last read, accurate to maxReadGap/8
-	entries         map[string]IntegrationEntry
-	changeCount     int64          // counts writes and invalidations, so that Read does not cache an entry that changed while it was loaded
-	writing         map[string]int // the number of writes in progress, by integration name
+	lastReadAt      time.Time                   // time of the last read, accurate to maxReadGap/8
+	entries         map[string]IntegrationEntry // nil while the cache is off
+	changeCount     int64                       // counts writes and invalidations, so that Read does not cache an entry that changed while it was loaded
+	writing         map[string]int              // the number of writes in progress, by integration name
 	lastWriteFailed map[string]bool
 	writeFailed     chan struct{} // signals a failed write
 }
@@ -29,7 +29,6 @@ type credsCache struct {
 func (s *credsCache) enable() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.on = true
 	s.entries = map[string]IntegrationEntry{}
 	s.changeCount++
 }
@@ -37,7 +36,6 @@ func (s *credsCache) enable() {
 func (s *credsCache) disable() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.on = false
 	s.entries = nil
 	s.changeCount++
 }
@@ -45,9 +43,7 @@ func (s *credsCache) disable() {
 func (s *credsCache) clearAll() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.on {
-		s.entries = map[string]IntegrationEntry{}
-	}
+	clear(s.entries)
 	s.changeCount++
 }
 
@@ -78,8 +74,8 @@ func (s *credsCache) clearAfterReadGap(now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	if s.on && elapsedIncludingSleep(s.lastReadAt, now) >= maxReadGap {
-		s.entries = map[string]IntegrationEntry{}
+	if elapsedIncludingSleep(s.lastReadAt, now) >= maxReadGap {
+		clear(s.entries)
 		s.changeCount++
 	}
 	s.lastReadAt = now
@@ -105,7 +101,7 @@ func (s *credsCache) Read(ctx context.Context, name string, load func(context.Co
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	if s.on && s.changeCount == before && s.writing[name] == 0 && !s.lastWriteFailed[name] {
+	if s.entries != nil && s.changeCount == before && s.writing[name] == 0 && !s.lastWriteFailed[name] {
 		s.entries[name] = entry.withOnlyServedSecrets()
 	}
 	return entry, nil
@@ -180,7 +176,7 @@ func (s *credsCache) endWrite(name string, succeeded bool) {
 	}
 
 	s.lastWriteFailed[name] = true
-	signal(s.writeFailed)
+	jobs.Signal(s.writeFailed)
 }
 
 func (s *credsCache) failedWrites() []string {

@@ -18,10 +18,7 @@ type storageError struct{ error }
 func (e storageError) Unwrap() error { return e.error }
 
 // StorageFailed reports whether err was caused by Vault's storage.
-func StorageFailed(err error) bool {
-	var failed storageError
-	return errors.As(err, &failed)
-}
+func StorageFailed(err error) bool { return errors.As(err, new(storageError)) }
 
 // jsonStorage reads and writes JSON entries in Vault's storage.
 type jsonStorage struct {

@@ -1,7 +1,7 @@
 package store
 
 import (
-	"crypto/sha1" //nolint:gosec // only for display, see thumbprint
+	"crypto/sha1" //nolint:gosec // only for display, see SigningKey.SHA1
 	"encoding/base64"
 	"encoding/hex"
 	"encoding/pem"
@@ -129,7 +129,7 @@ func (k SigningKey) CertificatePEM() string {
 
 // SHA1 returns the certificate's thumbprint as an identity domain displays it.
 func (k SigningKey) SHA1() string {
-	sum := thumbprint(k.certificateDER())
+	sum := sha1.Sum(k.certificateDER()) //nolint:gosec // only displayed, because Oracle's console shows this hash
 	return strings.ToUpper(hex.EncodeToString(sum[:]))
 }
 
@@ -137,6 +137,3 @@ func (k SigningKey) certificateDER() []byte {
 	der, _ := base64.StdEncoding.DecodeString(k.CertificateBase64) // the engine encoded it, so it is valid
 	return der
 }
-
-// thumbprint returns the SHA-1 hash of a certificate, because Oracle's console shows that hash. The result is only displayed.
-func thumbprint(der []byte) [sha1.Size]byte { return sha1.Sum(der) } //nolint:gosec // as above

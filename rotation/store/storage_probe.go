@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 )
 
@@ -21,7 +22,7 @@ func (s *Store) recordStorageHealth(ctx context.Context, key string, err error) 
 	}
 	s.cache.setWriteResult(key, failed)
 	if failed {
-		signal(s.writeFailed)
+		jobs.Signal(s.writeFailed)
 	}
 }
 
@@ -55,14 +56,7 @@ func (c *Cache) lastWriteFailed() bool {
 // RunStorageProbeLoop tests storage after a failed write, until a write succeeds. Otherwise the status would warn about storage until the next
 // check. It returns when ctx ends.
 func (s *Store) RunStorageProbeLoop(ctx context.Context) {
-	for {
-		select {
-		case <-s.writeFailed:
-		case <-ctx.Done():
-		}
-		if !jobs.Sleep(ctx, probeInterval) {
-			return
-		}
+	for jobs.AwaitSignal(ctx, s.writeFailed) && clock.Sleep(ctx, probeInterval) {
 		if s.cache.lastWriteFailed() {
 			s.writeAndDeleteProbeKey(ctx)
 		}

@@ -152,20 +152,17 @@ func (s *Store) noteUnreadableChange(key string) {
 	defer c.mu.Unlock()
 	c.markChangedForReportLocked(sortedKeys(c.integrations))
 	c.loads++
-	signal(c.reloadNeeded)
-	signal(s.readFailed)
+	jobs.Signal(c.reloadNeeded)
+	jobs.Signal(s.readFailed)
 }
 
 // RereadUnreadableLoop reads the unreadable keys again each minute, while there are any. It returns when ctx ends.
 func (s *Store) RereadUnreadableLoop(ctx context.Context) {
 	for {
 		if len(s.disk.unreadable.all()) == 0 {
-			select {
-			case <-s.readFailed:
-			case <-ctx.Done():
-			}
+			jobs.AwaitSignal(ctx, s.readFailed)
 		}
-		if !jobs.Sleep(ctx, rereadInterval) {
+		if !clock.Sleep(ctx, rereadInterval) {
 			return
 		}
 		for key := range s.disk.unreadable.all() {

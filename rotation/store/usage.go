@@ -78,13 +78,8 @@ func (t *readTracker) mergedReaders(name string, stored []PasswordReader) []Pass
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
-	r, found := t.byName[name]
-	if !found && len(stored) == 0 {
-		return nil
-	}
-
 	all := slices.Clone(stored)
-	if found {
+	if r, found := t.byName[name]; found {
 		for _, reader := range r.readers {
 			all = withReader(all, reader)
 		}
@@ -115,7 +110,7 @@ type integrationReads struct {
 	lastTokenRequestAt      time.Time          // the last request for a token
 	lastPasswordStateReadAt time.Time          // the last read that asked for the password state
 	servedTTLByVersion      [2]servedTTLExpiry // for the last two credential versions, indexed by version%2
-	hours                   []hourOfReads      // unsorted; only hours with reads, at most usageHours
+	hours                   []hourOfReads      // unsorted; only hours with reads
 	readers                 []PasswordReader   // the most recent readers, unsorted
 }
 
@@ -228,14 +223,6 @@ func (s *Store) RecordTokenRead(name string) {
 	}
 }
 
-func (t *readTracker) recordPasswordStateQuery(name string, now time.Time) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if r, found := t.byName[name]; found {
-		r.lastPasswordStateReadAt = now
-	}
-}
-
 // passwordStateReadRecently reports whether a client read password_state within the last account.RotationNotice, and so may still rely on the
 // answer.
 func (t *readTracker) passwordStateReadRecently(name string, now time.Time) bool {
@@ -245,26 +232,15 @@ func (t *readTracker) passwordStateReadRecently(name string, now time.Time) bool
 	return found && now.Sub(r.lastPasswordStateReadAt) < account.RotationNotice
 }
 
-// counter returns the counter for an hour. It reuses an expired counter if possible.
+// counter returns the counter for an hour. When it adds one, it drops those that have expired, or lie as far ahead of a clock that was set back.
 func (r *integrationReads) counter(hour int64) *hourOfReads {
-	free := len(r.hours)
-	for i := range r.hours {
-		switch slot := &r.hours[i]; {
-		case slot.hour == hour:
-			return slot
-		case hour-slot.hour >= usageHours:
-			free = i
-		}
+	if i := slices.IndexFunc(r.hours, func(h hourOfReads) bool { return h.hour == hour }); i >= 0 {
+		return &r.hours[i]
 	}
 
-	fresh := hourOfReads{hour: hour, readers: map[string]bool{}}
-	if free == len(r.hours) && free < usageHours {
-		r.hours = append(r.hours, fresh)
-	} else {
-		free %= usageHours // if the clock was set back, all counters may still be in use: overwrite the first
-		r.hours[free] = fresh
-	}
-	return &r.hours[free]
+	r.hours = slices.DeleteFunc(r.hours, func(h hourOfReads) bool { return max(hour-h.hour, h.hour-hour) >= usageHours })
+	r.hours = append(r.hours, hourOfReads{hour: hour, readers: map[string]bool{}})
+	return &r.hours[len(r.hours)-1]
 }
 
 func (t *readTracker) initOnce(now time.Time) {
@@ -274,7 +250,9 @@ func (t *readTracker) initOnce(now time.Time) {
 	}
 }
 
-func (t *readTracker) report(name string, now time.Time) SecretReadStats {
+// SecretReadStats returns the reads of an integration's password or client secret in the last 24 hours.
+func (c *Cache) SecretReadStats(name string, now time.Time) SecretReadStats {
+	t := &c.credentialReads
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
@@ -306,15 +284,15 @@ func (t *readTracker) forget(name string) {
 	delete(t.byName, name)
 }
 
-// SecretReadStats returns the reads of an integration's password or client secret in the last 24 hours.
-func (c *Cache) SecretReadStats(name string, now time.Time) SecretReadStats {
-	return c.credentialReads.report(name, now)
-}
-
 // RecordPasswordStateQuery records that a client asked for a password's state. A rotation that follows shortly then gives clients advance
 // notice.
 func (s *Store) RecordPasswordStateQuery(name string) {
-	s.cache.credentialReads.recordPasswordStateQuery(name, clock.Monotonic())
+	u := &s.cache.credentialReads
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if r, found := u.byName[name]; found {
+		r.lastPasswordStateReadAt = clock.Monotonic()
+	}
 }
 
 // RecordTTL records that a reader was told to keep a version of the credential until the given time.

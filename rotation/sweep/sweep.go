@@ -110,15 +110,13 @@ func (s *Sweeper) RescheduleAll(names []string) {
 func (s *Sweeper) Run(ctx, jobCtx context.Context) {
 	s.stopSignal = ctx.Done()
 	for {
-		timer := time.NewTimer(s.startDueJobs(jobCtx, clock.Now()))
+		idle := s.startDueJobs(jobCtx, clock.Now())
 		select {
 		case <-ctx.Done():
-			timer.Stop()
 			s.jobs.Wait()
 			return
-		case <-timer.C:
+		case <-time.After(idle):
 		case <-s.wakeSignal:
-			timer.Stop()
 		}
 	}
 }

@@ -13,12 +13,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// CertificateKeeper imports and removes certificates with a directory's cached token.
-type CertificateKeeper interface {
-	ImportCertificate(ctx context.Context, directory oracle.Directory, certificate oracle.Certificate) (oracle.Answer, bool)
-	RemoveCertificate(ctx context.Context, directory oracle.Directory, certificate oracle.Certificate) (oracle.Answer, bool)
-}
-
 // importNextCertificate uploads the certificate of the signer's next key to the identity domain. A failed import is retried after an hour.
 func (m *Manager) importNextCertificate(ctx context.Context, name string, now time.Time) error {
 	signer, err := m.store.Signer(ctx, name)
@@ -110,7 +104,7 @@ func (m *Manager) awaitDirectoryLoginEnd(ctx context.Context, name string) bool 
 	// it.
 	limit := inFlightUntil()
 	for clock.Now().Before(limit) && clock.Now().Before(inFlightUntil()) {
-		if !jobs.Sleep(ctx, time.Second) {
+		if !clock.Sleep(ctx, time.Second) {
 			return false
 		}
 	}

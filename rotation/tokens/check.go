@@ -7,7 +7,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
-	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
@@ -54,7 +53,7 @@ func (p *pacer) waitOnCheckLimiter(ctx context.Context) error {
 	paced := PacedError{RetryAt: clock.Monotonic().Add(wait)}
 
 	deadline, _ := ctx.Deadline()
-	if wait > 0 && (paced.RetryAt.Add(minResponseTime).After(deadline) || !jobs.Sleep(ctx, wait)) {
+	if wait > 0 && (paced.RetryAt.Add(minResponseTime).After(deadline) || !clock.Sleep(ctx, wait)) {
 		turn.Cancel()
 		return paced
 	}

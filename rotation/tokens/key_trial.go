@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"strings"
 
@@ -95,11 +96,7 @@ func (t *multiKeyTokenTrial) tryUsers(ctx context.Context, usernames []string) e
 
 // dropUserRefusals removes from t.results the refusals that may have been caused by the user instead of the key.
 func (t *multiKeyTokenTrial) dropUserRefusals() {
-	for alias, result := range t.results {
-		if result.Refusal.MayConcernUser() {
-			delete(t.results, alias)
-		}
-	}
+	maps.DeleteFunc(t.results, func(_ string, result account.KeyTokenRequestResult) bool { return result.Refusal.MayConcernUser() })
 }
 
 // tokenFor requests a token for a user. After a refusal it may try other users, to learn whether the user or the key is at fault.

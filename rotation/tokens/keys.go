@@ -9,7 +9,6 @@ import (
 	"encoding/base64"
 	"encoding/hex"
 	"fmt"
-	"math/big"
 	"regexp"
 	"strings"
 	"time"
@@ -22,7 +21,6 @@ import (
 const (
 	// signingBits is the RSA key size. It follows the setup guides for identity domains.
 	signingBits = 2048
-	serialBits  = 127
 	// certificateBackdate is how long before its creation a certificate becomes valid, in case the identity domain's clock is behind.
 	certificateBackdate = time.Hour
 	// maxAliasName is how many characters of the signer's name go into a certificate alias. Oracle's length limit is unknown, but
@@ -55,21 +53,15 @@ func newSigningKey(alias string, ttl time.Duration, now time.Time) (store.Signin
 		return store.SigningKey{}, fmt.Errorf("make a signing key: %w", err)
 	}
 
-	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), serialBits))
-	if err != nil {
-		return store.SigningKey{}, fmt.Errorf("number a certificate: %w", err)
-	}
-
 	notAfter := now.Add(ttl).UTC().Truncate(time.Second) // a certificate's times have whole seconds
 	template := &x509.Certificate{
-		SerialNumber:          serial,
 		Subject:               pkix.Name{CommonName: alias},
 		NotBefore:             now.Add(-certificateBackdate),
 		NotAfter:              notAfter,
 		KeyUsage:              x509.KeyUsageDigitalSignature,
 		BasicConstraintsValid: true,
 	}
-	der, err := x509.CreateCertificate(rand.Reader, template, template, private.Public(), private)
+	der, err := x509.CreateCertificate(rand.Reader, template, template, private.Public(), private) // also draws a serial number
 	if err != nil {
 		return store.SigningKey{}, fmt.Errorf("sign a certificate: %w", err)
 	}

@@ -10,10 +10,12 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// Domain sends requests to identity domains.
+// Domain sends requests to identity domains. Those about certificates use a directory's cached token, and report false if there is none.
 type Domain interface {
-	Issuer
-	CertificateKeeper
+	UserToken(ctx context.Context, request oracle.TokenRequest) (oracle.UserToken, oracle.TokenRefusal, oracle.Answer)
+	ClientToken(ctx context.Context, domain oracle.Endpoint, client oracle.Login, scope string) (oracle.UserToken, oracle.TokenRefusal, oracle.Answer)
+	ImportCertificate(ctx context.Context, directory oracle.Directory, certificate oracle.Certificate) (oracle.Answer, bool)
+	RemoveCertificate(ctx context.Context, directory oracle.Directory, certificate oracle.Certificate) (oracle.Answer, bool)
 }
 
 // VaultNode gives a Manager the logger of its Vault node, and tells it whether that node may write to storage.

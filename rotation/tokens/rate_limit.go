@@ -11,8 +11,8 @@ import (
 	"golang.org/x/time/rate"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/retry"
 	"vault-plugin-secrets-oracle-financials/oracle"
-	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 )
 
 // An identity domain allows 40 token requests a second and 1,000 a minute. These limits are lower, to leave room for directory
@@ -181,7 +181,7 @@ func (c pacedClient) token(ctx context.Context, request tokenRequest) (oracle.Us
 		damaged := answer.Outcome == oracle.UnexpectedContent && answer.Delivery != oracle.NotSent // such as HTML or a truncated body
 		blocked := answer.Outcome == oracle.Blocked || answer.Outcome == oracle.Firewall           // gateways send stray 403s
 		transient := refusal == oracle.NotRefused && (outage || damaged || blocked)
-		if !transient || failures >= c.maxAttemptsPerToken || !jobs.Sleep(ctx, firstBackoff<<(failures-1)) {
+		if !transient || failures >= c.maxAttemptsPerToken || !clock.Sleep(ctx, retry.Backoff(firstBackoff, time.Second, failures)) {
 			return oracle.UserToken{}, failure
 		}
 	}
@@ -209,7 +209,7 @@ func (c pacedClient) wait(ctx context.Context) error {
 			c.onDelay(at, err)
 		}
 
-		if !jobs.Sleep(ctx, at.Sub(now)) {
+		if !clock.Sleep(ctx, at.Sub(now)) {
 			return err
 		}
 		if !c.pacer.paused(clock.Monotonic()) { // a pause may have begun since the reservation

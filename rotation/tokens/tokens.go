@@ -16,12 +16,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// Issuer requests user tokens from identity domains.
-type Issuer interface {
-	UserToken(ctx context.Context, request oracle.TokenRequest) (oracle.UserToken, oracle.TokenRefusal, oracle.Answer)
-	ClientToken(ctx context.Context, domain oracle.Endpoint, client oracle.Login, scope string) (oracle.UserToken, oracle.TokenRefusal, oracle.Answer)
-}
-
 const (
 	// refreshWait is how long a reader waits for a new token while the cached one is still valid.
 	refreshWait = 3 * time.Second
@@ -38,10 +32,7 @@ type NoTokenError struct {
 }
 
 // IsNoToken reports whether err is a NoTokenError.
-func IsNoToken(err error) bool {
-	var none NoTokenError
-	return errors.As(err, &none)
-}
+func IsNoToken(err error) bool { return errors.As(err, new(NoTokenError)) }
 
 func (e NoTokenError) Error() string {
 	detail := account.AnswerText(e.Answer)
