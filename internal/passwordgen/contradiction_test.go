@@ -1,13 +1,9 @@
 package passwordgen_test
 
 import (
-	"bytes"
-	"errors"
-	"io"
 	"math"
 	"strings"
 	"testing"
-	"testing/iotest"
 
 	"vault-plugin-secrets-oracle-financials/internal/passwordgen"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
@@ -141,57 +137,6 @@ func TestRulesSatisfiableUnderOneInterpretation(t *testing.T) {
 			}
 		})
 	}
-}
-
-// If the random source fails, there is no password, and the error does not contain the characters drawn so far.
-func TestRandomSourceFailureIsReported(t *testing.T) {
-	t.Parallel()
-	gone := errors.New("the source is gone")
-	for name, test := range map[string]struct {
-		source io.Reader
-		want   error
-	}{
-		"none":                         {iotest.ErrReader(gone), gone},
-		"fails within a password":      {io.MultiReader(strings.NewReader("012345"), iotest.ErrReader(gone)), gone},
-		"it is empty":                  {strings.NewReader(""), io.EOF},
-		"bytes that can never be used": {bytes.NewReader(bytes.Repeat([]byte{0xff}, 1000)), nil},
-		"never returns data":           {stalledReader{}, io.ErrNoProgress},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			password, err := passwordgen.PasswordFrom(test.source, rules{Length: 24})
-			if err == nil || !password.IsZero() {
-				t.Fatalf("a password, and the error %v", err)
-			}
-			if test.want != nil && !errors.Is(err, test.want) {
-				t.Errorf("error = %v", err)
-			}
-			if !strings.HasPrefix(err.Error(), "read random bytes for a password: ") || !strings.Contains(err.Error(), "try again") {
-				t.Errorf("%q says too little", err)
-			}
-		})
-	}
-
-	// A constant source repeats one character, which no rules accept.
-	if _, err := passwordgen.PasswordFrom(zeros{}, rules{Length: 24}); err == nil || !strings.Contains(err.Error(), "tries") {
-		t.Errorf("of zeros: %v", err)
-	}
-
-	few := strings.Repeat("\xff", passwordgen.MaxBytes-1) + "\x00"
-	if char, err := passwordgen.Pick(strings.NewReader(few), "abc"); err != nil || char != 'a' {
-		t.Errorf("the last byte that is read: %q, %v", char, err)
-	}
-}
-
-type stalledReader struct{}
-
-func (stalledReader) Read([]byte) (int, error) { return 0, nil }
-
-type zeros struct{}
-
-func (zeros) Read(into []byte) (int, error) {
-	clear(into)
-	return len(into), nil
 }
 
 // No error contains the previous password.

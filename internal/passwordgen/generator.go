@@ -1,12 +1,10 @@
 package passwordgen
 
 import (
-	"bufio"
-	"bytes"
 	"crypto/rand"
-	"errors"
-	"fmt"
-	"io"
+	"encoding/binary"
+	mathrand "math/rand/v2"
+	"strings"
 
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
@@ -19,18 +17,14 @@ const maxTries = 1 << 18
 // maxStrictTries is how many candidates are drawn under one of Rules.variants before the next is tried.
 const maxStrictTries = maxTries >> 4
 
-// Password generates a password. It fails if the rules contradict each other or the random source fails.
-func Password(rules Rules) (secret.Value, error) { return draw(rand.Reader, rules) }
-
-// draw returns a random password for the first variant of the rules that yields one. If none does, the error is that of the last.
-func draw(random io.Reader, rules Rules) (secret.Value, error) {
+// Password returns a random password for the first variant of the rules that yields one. If none does, the error is that of the last.
+func Password(rules Rules) (secret.Value, error) {
 	rules = rules.builtIn()
 	length, err := rules.length()
 	if err != nil {
 		return secret.Value{}, err
 	}
 
-	source := bufio.NewReaderSize(random, 4*maxLengthSetting)
 	variants := rules.variants()
 	for i, variant := range variants {
 		alphabet := variant.alphabet()
@@ -42,9 +36,8 @@ func draw(random io.Reader, rules Rules) (secret.Value, error) {
 		if i == len(variants)-1 { // no variant is left to fall back on
 			tries = maxTries
 		}
-		password, findErr := variant.find(source, length, alphabet, tries)
-		if findErr != nil || !password.IsZero() {
-			return password, findErr
+		if password := variant.find(length, alphabet, tries); !password.IsZero() {
+			return password, nil
 		}
 		err = impossible("hardly any password of length %d satisfies all rules, and none was found in %d tries", length, tries)
 	}
@@ -67,65 +60,41 @@ func (r Rules) variants() []Rules {
 
 // find draws random passwords and returns the first that satisfies the rules, or the zero value if none does. It discards invalid
 // candidates, because repairing them would make some passwords more likely than others.
-func (r Rules) find(source io.ByteReader, length int, a alphabet, tries int) (secret.Value, error) {
-	first := a.letters()
-	other := a.all()
+func (r Rules) find(length int, a alphabet, tries int) secret.Value {
 	words := r.words()
-	password := make([]byte, length)
-	var err error
 	for range tries {
-		for i := range password {
-			from := other
-			if i == 0 {
-				from = first
-			}
-			if password[i], err = r.next(source, from, password[:i]); err != nil {
-				return secret.Value{}, fmt.Errorf("read random bytes for a password: %w: try again, and check the machine if this happens again", err)
-			}
-		}
-
-		if text := string(password); r.violation(text, words) == "" {
-			return secret.New(text), nil
+		if text := r.candidate(length, a); r.violation(text, words) == "" {
+			return secret.New(text)
 		}
 	}
-
-	return secret.Value{}, nil
+	return secret.Value{}
 }
 
-// maxPicks limits the attempts to draw a character that is not yet in the password. Even if only one of the 88 characters is left, the
-// chance that all attempts fail is below 1e-300.
-const maxPicks = 1 << 16
+// candidate draws a letter, and then any characters of the alphabet. If repeats are forbidden, it draws none twice, because almost every
+// long candidate would otherwise contain a repeat. All valid passwords remain equally likely, and contradiction has made sure that the
+// characters suffice.
+func (r Rules) candidate(length int, a alphabet) string {
+	random := mathrand.New(cryptoSource{}) //nolint:gosec // all its bits come from crypto/rand
+	password := make([]byte, length)
+	from := a.letters()
+	unused := a.all()
+	for i := range password {
+		password[i] = from[random.IntN(len(from))]
 
-// next draws the next character of a password. If repeats are forbidden, it skips characters that are already used, because almost
-// every long candidate would otherwise contain a repeat. All valid passwords remain equally likely.
-func (r Rules) next(source io.ByteReader, from string, before []byte) (byte, error) {
-	for range maxPicks {
-		char, err := pick(source, from)
-		if err != nil || r.MaxRepeated != 1 || r.lenientCounts || bytes.IndexByte(before, char) < 0 {
-			return char, err
+		if r.MaxRepeated == 1 && !r.lenientCounts {
+			unused = strings.ReplaceAll(unused, string(password[i]), "")
 		}
+		from = unused
 	}
-	return 0, errStuck
+	return string(password)
 }
 
-// errStuck means that the random source is broken.
-var errStuck = errors.New("the source gives no byte that can be used")
+// cryptoSource gives math/rand the bits of crypto/rand. Its IntN is as unbiased as the Int of crypto/rand, and several times as fast.
+type cryptoSource struct{}
 
-// maxBytes limits the random bytes read for one character. Most byte values are usable, so only a broken source hits the limit.
-const maxBytes = 256
-
-// pick chooses uniformly among at most 128 characters. It rejects high byte values to avoid modulo bias.
-func pick(source io.ByteReader, from string) (byte, error) {
-	usable := 256 - 256%len(from)
-	for range maxBytes {
-		b, err := source.ReadByte()
-		if err != nil {
-			return 0, err
-		}
-		if int(b) < usable {
-			return from[int(b)%len(from)], nil
-		}
-	}
-
-	return 0, errStuck
+// Uint64 implements rand.Source.
+func (cryptoSource) Uint64() uint64 {
+	var bits [8]byte
+	_, _ = rand.Read(bits[:]) // it ends the program instead of returning an error
+	return binary.LittleEndian.Uint64(bits[:])
 }

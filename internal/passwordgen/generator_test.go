@@ -88,6 +88,17 @@ func TestPasswordContainsNoName(t *testing.T) {
 	}
 }
 
+// Hardly any 64 random characters are all different, so the generator has to avoid repeats while it draws.
+func TestLongPasswordWithoutRepeats(t *testing.T) {
+	t.Parallel()
+	password := mustGenerate(t, rules{Length: 64, MaxRepeated: 1})
+	for _, char := range password {
+		if strings.Count(password, string(char)) > 1 {
+			t.Fatalf("%q repeats %q, want every character once", password, char)
+		}
+	}
+}
+
 // If the user name contains every possible password, the generator returns an error.
 func TestPasswordIsNotPartOfUsername(t *testing.T) {
 	t.Parallel()

@@ -1,7 +1,6 @@
 package passwordgen_test
 
 import (
-	"bytes"
 	"slices"
 	"strings"
 	"testing"
@@ -119,32 +118,4 @@ var byKind = []string{"ABCDEFGHIJKLMNOPQRSTUVWXYZ", "abcdefghijklmnopqrstuvwxyz"
 
 func kindAt(char rune) int {
 	return slices.IndexFunc(byKind, func(kind string) bool { return strings.ContainsRune(kind, char) })
-}
-
-// For every size of alphabet, the same number of byte values maps to each character.
-func TestPickHasNoModuloBias(t *testing.T) {
-	t.Parallel()
-	var bytesOnce [256]byte
-	for i := range bytesOnce {
-		bytesOnce[i] = byte(i)
-	}
-
-	for size := 1; size <= 128; size++ {
-		alphabet := string(bytesOnce[:size])
-		source := bytes.NewReader(bytesOnce[:])
-		times := map[byte]int{}
-		for {
-			char, err := passwordgen.Pick(source, alphabet)
-			if err != nil {
-				break
-			}
-			times[char]++
-		}
-
-		for i := range size {
-			if times[byte(i)] != 256/size {
-				t.Fatalf("of %d characters the one at %d stands for %d bytes, want %d", size, i, times[byte(i)], 256/size)
-			}
-		}
-	}
 }
