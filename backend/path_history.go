@@ -9,6 +9,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/prose"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
@@ -17,14 +18,15 @@ func pathHistory(b *backend) *framework.Path {
 		"events": {
 			Type:     framework.TypeSlice,
 			Required: true,
-			Description: "Events, oldest first. Each has seq, time, kind (write, check, rotation, hold, " +
-				"release, reconcile, pause or roles), from_state, to_state, reason, credential_version and actor. " +
+			Description: "Events, oldest first. Each has seq, time, kind (" + prose.Or(account.EventKinds()) + "), " +
+				"from_state, to_state, reason, credential_version and actor. " +
 				"Where they apply: entity_id, entity_name, result, account, roles_added and roles_removed.",
 		},
 	}, b.historyRead, fmt.Sprintf(`
 Each event shows what changed, when, why and by whom. The actor is the display name of a
-token, or %s. Checks are listed only if they changed something. seq corresponds to event_seq
-in status/. The agent prints the events as a table.
+token, or %s. Checks are listed only if they changed something. The kind reconcile means
+that a person named the valid password, and roles that a fusion directory showed other roles.
+seq corresponds to event_seq in status/. The agent prints the events as a table.
 
     oracle-financials-agent history gl-prod
     vault read -format=json oracle-financials/history/gl-prod

@@ -49,8 +49,11 @@ repaired there. Passwords keep their age. One request works for a few seconds,
 and the agent's move command repeats it. Each attempt is in the audit record. A repeated move
 tries a rejected password again, within operator_login_budget.
 
-    vault read oracle-financials/moves/prod
     vault write oracle-financials/move/prod id=ID
+
+To see the move and its id first:
+
+    vault read oracle-financials/moves/prod
 `,
 	}
 }

@@ -25,7 +25,7 @@ func codesPage(root string) (string, error) {
 	var page strings.Builder
 	page.WriteString(codesIntroduction)
 	for _, section := range []func(string) (string, error){
-		states, severities, reasons, confidences, phases, moduleResults, directoryStates, signerStates, eventKinds,
+		states, severities, reasons, confidences, phases, moduleResults, directoryStates, signerStates,
 	} {
 		text, err := section(root)
 		if err != nil {
@@ -163,8 +163,4 @@ func directoryStates(root string) (string, error) {
 
 func signerStates(root string) (string, error) {
 	return plainTable(root, "account/signer_keys.go", account.SignerStates(), "## States of signers\n\n`state` in `signers/`.", "state")
-}
-
-func eventKinds(root string) (string, error) {
-	return plainTable(root, "account/history.go", account.EventKinds(), "## Kinds of events\n\n`kind` in `history/`.", "kind")
 }

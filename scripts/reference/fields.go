@@ -11,20 +11,23 @@ import (
 	"github.com/hashicorp/vault/sdk/framework"
 )
 
-// Phrases in the engine's schema that the heading of a group makes redundant.
+// Phrases in the engine's schema that the heading of a group, or the first table of the page, makes redundant.
 var (
 	readOnly  = regexp.MustCompile(`^Read only[:.] `)
-	writeOnly = " Write-only."
+	redundant = strings.NewReplacer(" Write-only.", "", " (default false)", "")
 )
 
-// programFields lists, by path, the fields that are meant for programs. They follow the other fields, under a heading.
-var programFields = map[string]struct {
-	heading string
-	names   []string
+// borrowedFields lists, by path, the fields that a main path explains. One sentence replaces them.
+var borrowedFields = map[string]struct {
+	sentence string
+	names    []string
 }{
-	"/integrations/{name}": {"Fields for `import` and other tools", []string{
-		"cas", "if_refused", "retry_refused", "oracle-financials-password", "oracle-financials-retry-attempts",
-		"oracle-financials-server-url", "oracle-financials-timeout", "oracle-financials-username",
+	"/integrations/{name}": {"A write also takes the five fields of " + link("/connector/{name}") + " under their names there.", []string{
+		"oracle-financials-password", "oracle-financials-retry-attempts", "oracle-financials-server-url", "oracle-financials-timeout",
+		"oracle-financials-username",
+	}},
+	"/directories/{name}/reconcile": {"Sent with update: `action`, `count_reset` and `password`, as for " + link("/reconcile/{name}") + ".", []string{
+		"action", "count_reset", "password",
 	}},
 }
 
@@ -34,7 +37,14 @@ var internalFields = map[string][]string{
 		"doubted_version", "failed_logins", "password_state", "refused_age", "refused_logins", "refused_version", "reported_logins",
 		"standby_username", "test_result", "watch",
 	},
-	"/status/{name}": {"event_seq", "no_result", "oracle_message", "password_refused", "password_replaced", "release_refused"},
+	"/directories/{name}":  {"audit_users"},
+	"/integrations/{name}": {"if_refused"},
+	"/move/{name}":         {"after", "next", "results"},
+	"/status/{name}": {
+		"audit_users", "event_seq", "no_result", "oracle_message", "password_invalidated", "password_logins_may_have_ended", "password_refused",
+		"password_replaced", "password_retirement", "password_unused", "release_refused", "roles_change", "rules",
+	},
+	"/sweep": {"checked", "due", "failed", "remaining", "results", "rotated", "skipped"},
 }
 
 // fieldRow is one field of a path, with the operations that accept and return it.
@@ -75,60 +85,43 @@ func (t *fieldTable) add(operation string, schema *framework.OASSchema, sent boo
 
 func plainDescription(text string) string {
 	phrase := readOnly.FindString(text)
-	text = strings.TrimPrefix(strings.TrimSuffix(text, writeOnly), phrase)
+	text = strings.TrimPrefix(redundant.Replace(text), phrase)
 	if phrase == "" || text == "" {
 		return text
 	}
 	return string(unicode.ToUpper(rune(text[0]))) + text[1:]
 }
 
-// firstUses maps a field's name and description to the first path that has it.
-type firstUses map[[2]string]string
-
-// longDescription is the length in bytes above which a link replaces a repeated description.
-const longDescription = 70
-
-// write lists the fields of path on page, those for people first. The internal fields go to the page for contributors.
-func (t fieldTable) write(page, forContributors *strings.Builder, path string, first firstUses) {
-	var people, programs, internal fieldTable
+// write lists the fields of path on page. The internal fields go to the page for contributors.
+func (t fieldTable) write(page, forContributors *strings.Builder, path string) {
+	var public, internal fieldTable
 	for _, row := range t {
-		switch {
-		case slices.Contains(internalFields[path], row.name):
+		if slices.Contains(internalFields[path], row.name) {
 			internal = append(internal, row)
-		case slices.Contains(programFields[path].names, row.name):
-			programs = append(programs, row)
-		default:
-			people = append(people, row)
+		} else if !slices.Contains(borrowedFields[path].names, row.name) {
+			public = append(public, row)
 		}
 	}
 
-	people.writeGroups(page, path, first)
-	if len(programs) > 0 {
-		fmt.Fprintf(page, "\n### %s\n", programFields[path].heading)
-		programs.writeGroups(page, path, first)
+	public.writeGroups(page)
+	if borrowed, found := borrowedFields[path]; found {
+		fmt.Fprintf(page, "\n%s\n", borrowed.sentence)
 	}
 	if len(internal) > 0 {
-		fmt.Fprintf(page, "\n[Further fields](contributors/internal-fields.md#%s) serve the agent and package `client`.\n", anchor(path))
+		fmt.Fprintf(page, "\n[Further fields](%s) are meant for programs.\n", internalLink(path))
 		fmt.Fprintf(forContributors, "\n## `%s`\n", shown(path))
-		internal.writeGroups(forContributors, path, firstUses{})
+		internal.writeGroups(forContributors)
 	}
 }
 
 // writeGroups lists the fields, grouped by the operations that use them, with parameters first.
-func (t fieldTable) writeGroups(page *strings.Builder, path string, first firstUses) {
+func (t fieldTable) writeGroups(page *strings.Builder) {
 	slices.SortFunc(t, func(a, b fieldRow) int { return cmp.Or(cmp.Compare(b.use(), a.use()), cmp.Compare(a.name, b.name)) })
 	for i, row := range t {
 		if i == 0 || row.use() != t[i-1].use() {
 			fmt.Fprintf(page, "\n%s:\n\n", row.use())
 		}
-		text := cell(row.description)
-		key := [2]string{row.name, row.description}
-		if earlier, found := first[key]; !found {
-			first[key] = path
-		} else if len(text) > longDescription && path != "/status/{name}" { // people read the status most, so it stays complete
-			text = "See " + link(earlier) + "."
-		}
-		fmt.Fprintf(page, "- `%s` (%s): %s\n", row.name, row.kind, text)
+		fmt.Fprintf(page, "- `%s` (%s): %s\n", row.name, row.kind, cell(row.description))
 	}
 }
 

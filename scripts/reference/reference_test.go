@@ -100,15 +100,21 @@ func TestEveryReasonHasAComment(t *testing.T) {
 	}
 }
 
-func TestProgramFieldsFollowTheirHeading(t *testing.T) {
+// A reader who looks up a field of a main path must not be sent to another path.
+func TestMainPathsExplainTheirFields(t *testing.T) {
 	t.Parallel()
 	text := readFile(t, "docs/paths.md")
-	for path, fields := range programFields {
-		_, section, _ := strings.Cut(text, "\n### "+fields.heading)
+	for path, fields := range map[string][]string{
+		"reconcile/:name":    {"action", "count_reset", "password"},
+		"integrations/:name": {"cas", "retry_refused"},
+		"rotate/:name":       {"cas", "dry_run"},
+	} {
+		_, section, _ := strings.Cut(text, "\n## `"+path+"`")
 		section, _, _ = strings.Cut(section, "\n## ")
-		for _, name := range fields.names {
-			if !strings.Contains(section, "\n- `"+name+"`") {
-				t.Errorf("%s has no field %s under %q", path, name, fields.heading)
+		for _, name := range fields {
+			_, rest, found := strings.Cut(section, "\n- `"+name+"`")
+			if line, _, _ := strings.Cut(rest, "\n"); !found || strings.Contains(line, "](") {
+				t.Errorf("%s has %q for %s, want a description without a link", path, line, name)
 			}
 		}
 	}
