@@ -2,6 +2,7 @@ package account
 
 import (
 	"errors"
+	"fmt"
 	"math/bits"
 	"slices"
 	"sort"
@@ -34,8 +35,12 @@ var errCronLastDay = errors.New("cannot use L, because cron has no last day of a
 // Time zone prefixes are refused before the parser sees them: robfig/cron v3.0.1 panics on "TZ=0"
 // (TestParseCronRejectsTimeZoneWithoutPanic).
 func ParseCron(text string) (cron.Schedule, error) {
+	if len(text) > maxCronLength {
+		return nil, fmt.Errorf("must have at most %d characters: shorten its lists with ranges or steps, such as 1-5 or */15", maxCronLength)
+	}
+
 	fields := strings.Fields(text)
-	if len(text) > maxCronLength || strings.ContainsAny(text, "=@") || len(fields) != 5 {
+	if strings.ContainsAny(text, "=@") || len(fields) != 5 {
 		return nil, errCron
 	}
 	if strings.ContainsAny(fields[2]+fields[4], "Ll") { // no weekday has an L in its name

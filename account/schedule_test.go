@@ -171,7 +171,7 @@ func TestParseCronRejectsInvalidExpression(t *testing.T) {
 		"60 * * * *": rule, "* 24 * * *": rule, "* * 0 * *": rule, "* * 32 * *": rule, "* * * 13 *": rule, "* * * * 8": rule,
 		"*/0 * * * *": rule, "5-1 * * * *": rule, "-1 * * * *": rule, "1- * * * *": rule, "*/ * * * *": rule, "a * * * *": rule,
 		"1/99999999999999999999 * * * *": rule, "0 6 * * 1-5; rm": rule, "0 6 * * Montag": rule,
-		strings.Repeat("1,", 200) + "1 * * * *": rule,
+		strings.Repeat("1,", 200) + "1 * * * *": "at most 256 characters",
 		"0 0 30 2 *":                            never, "0 0 31 4,6,9,11 *": never, "0 0 31 FEB *": never,
 		"0 2 L * *": last, "0 2 15,l * *": last, "0 2 L-1 JUL ?": last, "0 2 LW * *": last, "0 2 ? * 5L": last, "0 2 32 JUL *": rule,
 	} {

@@ -8,6 +8,8 @@ import (
 
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/account"
 )
 
 // A requiredNode says which of Vault's nodes must run an operation. Other nodes forward the request.
@@ -126,10 +128,11 @@ func emptyOrWarningResponses() map[int][]framework.Response {
 
 // nameField returns the schema of the name in a path.
 func nameField(noun string) *framework.FieldSchema {
+	rule := strings.TrimPrefix(nameRule, "names are ")
 	return &framework.FieldSchema{
 		Type:        framework.TypeString,
 		Required:    true,
-		Description: fmt.Sprintf("Name of the %s: %s.", noun, strings.TrimPrefix(nameRule, "names are ")),
+		Description: fmt.Sprintf("Name of the %s: %s. A new name has at most %d characters.", noun, rule, account.MaxNameLength),
 	}
 }
 

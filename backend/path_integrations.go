@@ -52,7 +52,7 @@ func integrationSchema() map[string]*framework.FieldSchema {
 				"The engine calculates the expiry from it. It ignores, with a warning, a date that belongs to an earlier password. " +
 				"An empty value keeps the date of an unchanged password, and null resets it.",
 		},
-		"ca_cert": textField("PEM certificates to trust for this pod, and for token_url, in addition to the system's."),
+		"ca_cert": textField("PEM certificates to trust for this pod, and for token_url, in addition to the system's. At most 64 KiB."),
 		"paused_until": {
 			Type: framework.TypeTime,
 			Description: "Pause scheduled checks and rotations until this time (RFC 3339). " +

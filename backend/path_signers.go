@@ -45,7 +45,7 @@ func signerSchema() map[string]*framework.FieldSchema {
 		"renew_before":         durationField("How long before a certificate expires the engine creates the next key (default 30d)."),
 		"directory": textField("Name of an identity_domain directory of the same domain whose client may manage certificates. " +
 			"The engine then imports the next certificate and removes the old one itself."),
-		"ca_cert": textField("PEM certificates to trust for the domain in addition to the system's."),
+		"ca_cert": textField("PEM certificates to trust for the domain in addition to the system's. At most 64 KiB."),
 		"timeout": durationField("Time limit for one request, 1s to 1m (default 30s)."),
 		"disabled": {
 			Type:        framework.TypeBool,

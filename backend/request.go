@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
@@ -95,6 +96,9 @@ func (b *backend) serve(ctx context.Context, req *logical.Request, path *framewo
 		if err := b.checkReadable(req); err != nil {
 			return nil, err
 		}
+	}
+	if err := b.checkNameLength(ctx, req); err != nil {
+		return nil, err
 	}
 	if err := b.checkStillExists(ctx, req); err != nil {
 		return nil, err
@@ -180,6 +184,35 @@ func (b *backend) HandleExistenceCheck(ctx context.Context, req *logical.Request
 		return checkFound, exists, err
 	}
 	return true, true, nil
+}
+
+// checkNameLength refuses a write that would create an entry whose name is too long. Entries that were stored with such a name keep working.
+func (b *backend) checkNameLength(ctx context.Context, req *logical.Request) error {
+	noun, name, _ := strings.Cut(req.Path, "/")
+	if !isWrite(req.Operation) || len(name) <= account.MaxNameLength || strings.Contains(name, "/") {
+		return nil
+	}
+
+	var stored []string
+	var err error
+	switch noun {
+	case nounIntegrations:
+		stored = b.cache.IntegrationNames()
+	case nounPolicies:
+		stored = b.cache.PolicyNames()
+	case nounDirectories:
+		stored = b.cache.DirectoryNames()
+	case nounSigners:
+		stored = b.cache.SignerNames()
+	case nounMoves:
+		stored, err = b.store.MoveNames(ctx)
+	default: // the other paths create nothing
+		return nil
+	}
+	if err != nil || slices.Contains(stored, name) {
+		return err
+	}
+	return usererror.BadRequest("a new name has at most %d characters, but this one has %d: choose a shorter one", account.MaxNameLength, len(name))
 }
 
 // checkStillExists refuses an update request for an entry that does not exist. The handler would create the entry, although the caller may lack

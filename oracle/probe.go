@@ -2,6 +2,7 @@ package oracle
 
 import (
 	"errors"
+	"fmt"
 	"net/url"
 	"path"
 	"regexp"
@@ -150,7 +151,10 @@ var basePath = regexp.MustCompile(`^(/?fscmRestApi/resources/)+`)
 // An accepted probe cannot leave /fscmRestApi/resources/ on the pod, which matters because the request carries the password.
 func ParseProbe(text string) (string, error) {
 	text = basePath.ReplaceAllString(strings.TrimSpace(text), "")
-	if len(text) > maxProbeLength || !isVisibleASCII(text) || !everyDecoding(resourcesPath+text, isSafeProbe) {
+	if len(text) > maxProbeLength {
+		return "", fmt.Errorf("a probe has at most %d characters: shorten its query", maxProbeLength)
+	}
+	if !isVisibleASCII(text) || !everyDecoding(resourcesPath+text, isSafeProbe) {
 		return "", errProbe
 	}
 

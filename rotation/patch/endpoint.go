@@ -103,7 +103,8 @@ func ApplyCACert(f Field[string], stored string) (text string, warnings []string
 	}
 
 	if len(text) > maxCACert {
-		return "", nil, usererror.BadRequest("ca_cert must be at most %d bytes of PEM", maxCACert)
+		return "", nil, usererror.BadRequest("ca_cert must have at most %d KiB: send only the CA of the pod or identity domain, "+
+			"because the engine already trusts the system's bundle", maxCACert>>10)
 	}
 	if _, err := oracle.ParseCACert(text); err != nil {
 		return "", nil, usererror.BadRequest("%v", err)
