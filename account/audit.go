@@ -88,7 +88,7 @@ type PasswordAuditFacts struct {
 	SetTime   time.Time `json:"password_set_time,omitzero"`
 	SetSource string    `json:"password_set_source,omitempty"`
 
-	// Earlier releases did not record the following fields.
+	// Events that earlier builds stored lack the following fields.
 	ServerURL string           `json:"server_url,omitempty"`
 	Users     []UserAuditFacts `json:"users,omitempty"` // the current user, and then a pair's standby
 

@@ -35,7 +35,7 @@ type AuditAge struct {
 
 // SetTime returns the date from which the audit counts the password's age.
 func (a AuditAge) SetTime() time.Time {
-	return earliest(a.FirstStoredAt, earliest(a.UncorrectableSetTime, a.StatedSetTime))
+	return earliestNonZero(a.FirstStoredAt, a.UncorrectableSetTime, a.StatedSetTime)
 }
 
 // DateIfStoredAgain returns the date and source to give the password if it is stored again. The date is SetTime, and counts as assumed
@@ -56,14 +56,14 @@ func (a AuditAge) WithDate(set time.Time, source string, now time.Time) AuditAge
 		if a.Source == "" { // keep a known source, as when the engine returns to an earlier password
 			a.Source = source
 		}
-		a.UncorrectableSetTime = earliest(a.UncorrectableSetTime, set)
+		a.UncorrectableSetTime = earliestNonZero(a.UncorrectableSetTime, set)
 		return a
 	case set.Equal(a.StatedSetTime):
 	case a.StatedSetTime.IsZero() || now.Sub(a.CorrectionWindowStart) > CorrectionWindow:
-		a.UncorrectableSetTime = earliest(a.UncorrectableSetTime, a.StatedSetTime)
+		a.UncorrectableSetTime = earliestNonZero(a.UncorrectableSetTime, a.StatedSetTime)
 		a.CorrectionWindowStart = now
 	case !differsOnlyInYear(a.StatedSetTime, set):
-		a.Withdrawn = earliest(a.Withdrawn, a.StatedSetTime)
+		a.Withdrawn = earliestNonZero(a.Withdrawn, a.StatedSetTime)
 	}
 
 	a.StatedSetTime = set
@@ -78,7 +78,7 @@ func (a AuditAge) WithDirectoryDate(set time.Time) AuditAge {
 	case set.IsZero() || set.After(a.FirstStoredAt.Add(clock.MaxStep)) || a.Source == DateFromEngine:
 		return a
 	case a.Source == DateFromDirectory:
-		set = earliest(a.UncorrectableSetTime, set)
+		set = earliestNonZero(a.UncorrectableSetTime, set)
 	}
 	return AuditAge{FirstStoredAt: a.FirstStoredAt, Source: DateFromDirectory, UncorrectableSetTime: set}
 }
@@ -88,14 +88,6 @@ func differsOnlyInYear(a, b time.Time) bool {
 	a = a.UTC()
 	b = b.UTC()
 	return a.Year() != b.Year() && a.AddDate(b.Year()-a.Year(), 0, 0).Sub(b).Abs() < Day
-}
-
-// earliest returns the earlier of two times, ignoring a zero time.
-func earliest(a, b time.Time) time.Time {
-	if a.IsZero() || (!b.IsZero() && b.Before(a)) {
-		return b
-	}
-	return a
 }
 
 // A FormerPassword holds the fingerprint and age of a password that an integration no longer stores, so that the password keeps its age if

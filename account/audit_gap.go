@@ -59,7 +59,7 @@ func (s Snapshot) AuditGapFromLookup(status oracle.UserStatus, started, now time
 // AuditGapFromRefusal returns a gap in the audit record if Oracle unexpectedly refused the stored password at its first login since the
 // engine started. The snapshot must be from before the refusal, and accepted is the time of the last accepted login.
 func (s Snapshot) AuditGapFromRefusal(accepted, started, now time.Time) AuditRecordGap {
-	ended := !s.PasswordLoginsEndAt.IsZero() && accepted.Before(s.PasswordLoginsEndAt) && !now.Before(s.PasswordLoginsEndAt)
+	ended := s.PastPasswordLoginsEnd(now) && accepted.Before(s.PasswordLoginsEndAt)
 	expected := s.Ledger.ShowsProblem() || s.PasswordExpired(now) || ended
 	if !s.onlyStoredPasswordValid() || s.Ledger.RefusedLogins() > 0 || expected {
 		return AuditRecordGap{}

@@ -125,12 +125,7 @@ func (d Directory) CheckAddressAllowed(serverURL string) error {
 
 // matchesAny reports whether one of the globs matches the user name. It ignores case, as Oracle does.
 func matchesAny(globs []string, username string) bool {
-	for _, pattern := range globs {
-		if glob.Glob(folded(pattern), folded(username)) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(globs, func(pattern string) bool { return glob.Glob(folded(pattern), folded(username)) })
 }
 
 // DirectoryState is the state of a directory's own access to Oracle.

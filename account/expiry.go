@@ -11,8 +11,7 @@ import (
 // PasswordExpired reports whether the password had expired at the given time, according to its age or the directory.
 func (s Snapshot) PasswordExpired(at time.Time) bool {
 	status, fresh := s.Ledger.FreshStatus()
-	expiry := s.Expiry()
-	byAge := !expiry.IsZero() && !at.Before(expiry) && !s.maxAgeUnenforced()
+	byAge := reached(s.Expiry(), at) && !s.maxAgeUnenforced()
 	return byAge || (fresh && status.Expired == oracle.Yes)
 }
 
@@ -92,9 +91,7 @@ func (p Policy) ExpiryTimes(set time.Time) ExpiryTimes {
 func (t ExpiryTimes) Expired(now time.Time) bool { return reached(t.Expiry, now) }
 
 // InWarningPeriod reports whether the time to warn about the password has begun.
-func (t ExpiryTimes) InWarningPeriod(now time.Time) bool {
-	return !t.WarnFrom.IsZero() && !now.Before(t.WarnFrom)
-}
+func (t ExpiryTimes) InWarningPeriod(now time.Time) bool { return reached(t.WarnFrom, now) }
 
 // NextOAuthClientCheckAt returns when to check an identity domain's OAuth client next: a day after its last use or failure. A client cannot
 // be locked like a user, so daily failures are harmless. After a failure, the result is zero if the policy disables automatic retries.

@@ -2,6 +2,7 @@ package account
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account/lockout"
@@ -71,18 +72,7 @@ func (i Integration) SelectedModuleProbes() []oracle.ModuleProbes { return i.mod
 // UnselectedModuleProbes returns the requests that probe the modules that are not selected. A check uses them to find privileges that the
 // user does not need.
 func (i Integration) UnselectedModuleProbes() []oracle.ModuleProbes {
-	selected := map[oracle.Module]bool{}
-	for _, m := range i.Modules {
-		selected[m] = true
-	}
-
-	var others []oracle.Module
-	for _, m := range oracle.Modules() {
-		if !selected[m] {
-			others = append(others, m)
-		}
-	}
-	return i.moduleProbes(others)
+	return i.moduleProbes(slices.DeleteFunc(oracle.Modules(), func(m oracle.Module) bool { return slices.Contains(i.Modules, m) }))
 }
 
 func (i Integration) moduleProbes(modules []oracle.Module) []oracle.ModuleProbes {

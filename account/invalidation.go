@@ -241,8 +241,7 @@ func (s Snapshot) PodEndedPasswordLogins(found, workedSince bool, now time.Time)
 	if s.Integration.DirectoryKind == oracle.FusionDirectory { // a fusion directory itself logs in to the pod with a password
 		return false
 	}
-	past := !s.PasswordLoginsEndAt.IsZero() && !now.Before(s.PasswordLoginsEndAt)
-	return found || (past && !workedSince && s.PodPasswordLoginAt.Before(s.PasswordLoginsEndAt))
+	return found || (s.PastPasswordLoginsEnd(now) && !workedSince && s.PodPasswordLoginAt.Before(s.PasswordLoginsEndAt))
 }
 
 // DomainShowsLoginsEnded reports whether Oracle seems to have ended password logins for this user, and an identity domain rules out that

@@ -5,6 +5,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/retry"
 )
 
 // NextPasswordCheckAt returns the time of the next password check, or zero if there is none.
@@ -111,10 +112,7 @@ func (s Snapshot) earlyFirstCheckRetry(slot time.Time) time.Time {
 	if !s.Integration.Rotation.StoredPasswordEverWorked || r.LastLoginResult != LoginNever || r.InconclusiveCheckCount == 0 {
 		return slot
 	}
-
-	const doublings = 10 // enough to reach maxRetryDelay
-	delay := min(firstRetryDelay<<min(r.InconclusiveCheckCount-1, doublings), maxRetryDelay)
-	return clock.Earlier(slot, r.LastCheck.Add(delay))
+	return clock.Earlier(slot, r.LastCheck.Add(retry.Backoff(firstRetryDelay, maxRetryDelay, r.InconclusiveCheckCount)))
 }
 
 // earlyCheckToClearCharges brings the next check forward after failed logins with passwords other than the stored one, because the

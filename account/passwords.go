@@ -147,7 +147,9 @@ func (p Passwords) withStoredKeptIfCandidate(password secret.Value) Passwords {
 
 // CandidatesExceptStored returns the candidates that are not the stored password, the newest first.
 func (p Passwords) CandidatesExceptStored() []Candidate {
-	return newestFirst(candidatesWithout(p.Candidates, p.Stored))
+	others := candidatesWithout(p.Candidates, p.Stored)
+	slices.Reverse(others)
+	return others
 }
 
 // Resendable returns the unexpired, generated candidates that a rotation may ask Oracle to set again, newest last.
@@ -197,10 +199,4 @@ func (c Candidate) discardAt() time.Time {
 
 func candidatesWithout(candidates []Candidate, password secret.Value) []Candidate {
 	return slices.DeleteFunc(slices.Clone(candidates), func(c Candidate) bool { return c.Password.Equal(password) })
-}
-
-func newestFirst(candidates []Candidate) []Candidate {
-	reversed := slices.Clone(candidates)
-	slices.Reverse(reversed)
-	return reversed
 }

@@ -103,7 +103,7 @@ func (s Snapshot) tokenWorkedNearOrAfter(at time.Time) bool {
 
 // PastPasswordLoginsEnd reports whether password_end_date had been reached at the given time.
 func (s Snapshot) PastPasswordLoginsEnd(at time.Time) bool {
-	return !s.PasswordLoginsEndAt.IsZero() && !at.Before(s.PasswordLoginsEndAt)
+	return reached(s.PasswordLoginsEndAt, at)
 }
 
 // passwordLoginsEndMargin is how long before password_end_date a pod may end password logins. Oracle updates test pods two

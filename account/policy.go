@@ -91,20 +91,15 @@ func (p Policy) validateWaits() error {
 	if err := validateDuration("hold_period", p.HoldPeriod, MinPeriod); err != nil && p.HoldPeriod != 0 {
 		return appendZeroHint(err, "for never")
 	}
-	if err := validateDuration("unlock_delay", p.UnlockDelay, 0); err != nil {
-		return err
-	}
-	return validateDuration("operator_login_window", p.OperatorLoginWindow, MinPeriod)
+	return cmp.Or(validateDuration("unlock_delay", p.UnlockDelay, 0), validateDuration("operator_login_window", p.OperatorLoginWindow, MinPeriod))
 }
 
 func (p Policy) validateExpiry() error {
-	if err := validateDuration("password_max_age", p.PasswordMaxAge, 0); err != nil {
-		return err
-	}
-	if err := validateDuration("client_secret_max_age", p.ClientSecretMaxAge, 0); err != nil {
-		return err
-	}
-	if err := validateDuration("expiry_warning", p.ExpiryWarning, 0); err != nil {
+	if err := cmp.Or(
+		validateDuration("password_max_age", p.PasswordMaxAge, 0),
+		validateDuration("client_secret_max_age", p.ClientSecretMaxAge, 0),
+		validateDuration("expiry_warning", p.ExpiryWarning, 0),
+	); err != nil {
 		return err
 	}
 
@@ -157,10 +152,7 @@ var passwordPolicyName = regexp.MustCompile(`^\w[\w.-]*(/\w[\w.-]*)*$`)
 const maxPasswordPolicyName = 128
 
 func (p Policy) validateRotation() error {
-	if err := p.validateRotationSchedule(); err != nil {
-		return err
-	}
-	if err := p.validateBeforeExpiry(); err != nil {
+	if err := cmp.Or(p.validateRotationSchedule(), p.validateBeforeExpiry()); err != nil {
 		return err
 	}
 	if name := p.PasswordPolicy; name != "" && (len(name) > maxPasswordPolicyName || !passwordPolicyName.MatchString(name)) {

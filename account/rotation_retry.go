@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/retry"
 )
 
 // Backoff for failed rotations.
@@ -35,13 +36,9 @@ func (s BackoffState) AfterFailure(now time.Time, jitter float64) BackoffState {
 		jitter = 1
 	}
 
-	delay := firstRetryDelay
-	for n := 0; n < s.Failures && delay < maxRetryDelay; n++ {
-		delay *= 2
-	}
-
 	s.Failures++
-	s.NotBefore = now.Add(time.Duration(float64(min(delay, maxRetryDelay)) * jitter)).UTC()
+	delay := retry.Backoff(firstRetryDelay, maxRetryDelay, s.Failures)
+	s.NotBefore = now.Add(time.Duration(float64(delay) * jitter)).UTC()
 	s.Stopped = s.Stopped || s.Failures >= MaxRotationRetries
 	return s
 }

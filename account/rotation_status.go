@@ -73,6 +73,5 @@ func (r RotationStatus) unconfirmedWarnFrom() time.Time {
 
 // confirmationOverdue reports whether the outcome of a single account's password change has been unknown for confirmTimeout.
 func (r RotationStatus) confirmationOverdue(now time.Time) bool {
-	from := r.unconfirmedWarnFrom()
-	return !from.IsZero() && !now.Before(from)
+	return reached(r.unconfirmedWarnFrom(), now)
 }

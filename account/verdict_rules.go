@@ -83,7 +83,7 @@ func loginRefused(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 func (s Snapshot) causeOfRefusal(now time.Time) Verdict {
 	status, fresh := s.Ledger.FreshStatus()
 	expiry := s.Expiry()
-	pastMaxAge := !expiry.IsZero() && !now.Before(expiry) && !s.maxAgeUnenforced()
+	pastMaxAge := reached(expiry, now) && !s.maxAgeUnenforced()
 	expiryRuledOut := fresh && status.Expired == oracle.No && !s.Ledger.Observation.ObservedAt.Before(expiry)
 
 	switch {
@@ -237,8 +237,7 @@ func unusableNeverVerified(s Snapshot, r Record, now time.Time) (Verdict, bool) 
 
 // certificateExpiring returns a verdict if tokens work, but the signer's certificate expires soon.
 func certificateExpiring(s Snapshot, r Record, now time.Time) (Verdict, bool) {
-	warnFrom := s.Token.Signer.CertificateWarnFrom()
-	expiresSoon := !warnFrom.IsZero() && !now.Before(warnFrom)
+	expiresSoon := reached(s.Token.Signer.CertificateWarnFrom(), now)
 	return Verdict{Reason: ReasonCertificateExpiring}, r.LastLoginResult == LoginAccepted && expiresSoon
 }
 

@@ -62,6 +62,10 @@ func textField(description string) *framework.FieldSchema {
 	return &framework.FieldSchema{Type: framework.TypeString, Description: description}
 }
 
+func requiredTextField(description string) *framework.FieldSchema {
+	return &framework.FieldSchema{Type: framework.TypeString, Required: true, Description: description}
+}
+
 func int64Field(description string) *framework.FieldSchema {
 	return &framework.FieldSchema{Type: framework.TypeInt64, Description: description}
 }
@@ -182,12 +186,12 @@ func signerPath(verb string, do operation, synopsis, help string) *framework.Pat
 	}
 }
 
-func directoryPath(verb, name string, fields map[string]*framework.FieldSchema, do operation, synopsis, help string) *framework.Path {
+func directoryPath(verb string, fields map[string]*framework.FieldSchema, do operation, synopsis, help string) *framework.Path {
 	return &framework.Path{
 		Pattern: nounDirectories + "/" + namePattern + "/" + verb + "$",
 		Fields:  fields,
 		Operations: map[logical.Operation]framework.OperationHandler{
-			logical.UpdateOperation: newOperation(do, primaryNode, name, "directory",
+			logical.UpdateOperation: newOperation(do, primaryNode, verb, "directory",
 				synopsis, responses("The directory after the change.", directorySchema())),
 		},
 		HelpSynopsis:    synopsis,

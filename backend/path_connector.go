@@ -10,13 +10,9 @@ import (
 )
 
 func pathConnector(b *backend) *framework.Path {
-	text := func(description string) *framework.FieldSchema {
-		return &framework.FieldSchema{Type: framework.TypeString, Required: true, Description: description}
-	}
-
 	content := map[string]*framework.FieldSchema{
-		"oracle-financials-server-url": text("URL of the pod."),
-		"oracle-financials-username":   text("User name."),
+		"oracle-financials-server-url": requiredTextField("URL of the pod."),
+		"oracle-financials-username":   requiredTextField("User name."),
 		"oracle-financials-password": {
 			Type:         framework.TypeString,
 			Required:     true,

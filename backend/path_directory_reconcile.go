@@ -15,7 +15,7 @@ import (
 )
 
 func pathDirectoryReconcile(b *backend) *framework.Path {
-	return directoryPath("reconcile", "reconcile", reconcileFields("directory"), b.directoryReconcile,
+	return directoryPath("reconcile", reconcileFields("directory"), b.directoryReconcile,
 		"Release a hold on a directory's own logins, or name the valid password of its user.", `
 This works like reconcile/ for integrations. While it is unclear which password is valid, the
 engine does not use the directory. An identity domain accepts only action=release.
@@ -39,9 +39,12 @@ func (b *backend) directoryReconcile(ctx context.Context, req request) (*logical
 	// A directory of type identity_domain logs in with a client secret instead of a password, so release is its only valid action.
 	isRelease := get(req.fields, "action", "") == actionRelease
 	if directory, _ := b.cache.Directory(req.name); isRelease && directory.Entry.Kind == oracle.IdentityDomain {
-		return b.releaseDirectoryClient(ctx, req)
+		if err := b.engine.ReleaseDirectoryClient(ctx, req.name); err != nil {
+			return nil, err
+		}
+		return b.directoryRead(ctx, req)
 	}
-	directory, err := b.fusionDirectory(ctx, req.name)
+	directory, err := b.fusionDirectory(req.name)
 	if err != nil {
 		return nil, err
 	}
@@ -71,13 +74,4 @@ func (b *backend) directoryReconcile(ctx context.Context, req request) (*logical
 		return nil, err
 	}
 	return withWarnings(answer, patch.DateWarnings(dateRemark, "directories/"+req.name)), nil
-}
-
-// releaseDirectoryClient handles action=release for a directory of type identity_domain. It logs in once with the stored OAuth client secret. The
-// login counts against operator_login_budget.
-func (b *backend) releaseDirectoryClient(ctx context.Context, req request) (*logical.Response, error) {
-	if err := b.engine.ReleaseDirectoryClient(ctx, req.name); err != nil {
-		return nil, err
-	}
-	return b.directoryRead(ctx, req)
 }

@@ -17,7 +17,7 @@ import (
 )
 
 func pathDirectoryRotate(b *backend) *framework.Path {
-	return directoryPath("rotate", "rotate", map[string]*framework.FieldSchema{"name": nameField("directory")}, b.directoryRotate,
+	return directoryPath("rotate", map[string]*framework.FieldSchema{"name": nameField("directory")}, b.directoryRotate,
 		"Rotate the password of a fusion directory's own user now.", `
 The engine stores the new password before it sends it to Oracle, and uses it after a login
 has verified it. The user sets its own password over Fusion SCIM, which its privilege already
@@ -30,7 +30,7 @@ domain's client secret.
 }
 
 // fusionDirectory returns the named directory, or an error unless its type is fusion. Only that type has a password to rotate.
-func (b *backend) fusionDirectory(_ context.Context, name string) (store.CachedDirectory, error) {
+func (b *backend) fusionDirectory(name string) (store.CachedDirectory, error) {
 	directory, found := b.cache.Directory(name)
 	if !found {
 		return store.CachedDirectory{}, usererror.UnknownDirectory(name)
@@ -43,7 +43,7 @@ func (b *backend) fusionDirectory(_ context.Context, name string) (store.CachedD
 }
 
 func (b *backend) directoryRotate(ctx context.Context, req request) (*logical.Response, error) {
-	directory, err := b.fusionDirectory(ctx, req.name)
+	directory, err := b.fusionDirectory(req.name)
 	if err != nil {
 		return nil, err
 	}

@@ -110,31 +110,37 @@ adopt. Each logs in once, and changes nothing if Oracle rejects the password.
 func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response, error) {
 	action := get(req.fields, "action", "")
 	if !slices.Contains(reconcileActions(), action) {
-		return nil, usererror.BadRequest("action is required and must be one of %s", strings.Join(reconcileActions(), ", "))
+		return nil, errUnknownAction()
 	}
-	side, err := parseReconcileSide(req.fields)
-	if err != nil {
-		return nil, err
+	side := account.Side(get(req.fields, "account", string(account.SideCurrent)))
+	if side != account.SideCurrent && side != account.SideStandby {
+		return nil, usererror.BadRequest("account must be current or standby")
 	}
 
 	snapshot, found := b.cache.Snapshot(req.name)
 	if !found {
 		return nil, usererror.UnknownIntegration(req.name)
 	}
-	if side == account.SideStandby && snapshot.Standby == nil {
-		return nil, usererror.BadRequest("this integration has no standby account: omit account")
+	reconciled := snapshot
+	if side == account.SideStandby {
+		if snapshot.Standby == nil {
+			return nil, usererror.BadRequest("this integration has no standby account: omit account")
+		}
+		reconciled = *snapshot.Standby
 	}
 
 	if get(req.fields, "dry_run", false) {
-		if err := b.dryRunRelease(req.fields, snapshot, side); err != nil {
+		if err := dryRunRelease(req.fields, reconciled, side); err != nil {
 			return nil, err
 		}
 		return b.statusOf(req)
 	}
 
 	// Apply count_reset first: it drops recorded failed logins, for which the lockout guard could otherwise deny the login below.
-	if err := b.applyCountReset(ctx, req, snapshot, side); err != nil {
-		return nil, err
+	if get(req.fields, "count_reset", false) {
+		if err := b.engine.RecordCountReset(ctx, reconciled.Integration.Account(), reconciled.Policy); err != nil {
+			return nil, err
+		}
 	}
 	if action == actionRelease {
 		return b.release(ctx, req, snapshot, side)
@@ -181,12 +187,9 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 }
 
 // dryRunRelease performs the dry run of action=release: it returns an error if the lockout guard would deny the login.
-func (b *backend) dryRunRelease(f fields, snapshot account.Snapshot, side account.Side) error {
+func dryRunRelease(f fields, snapshot account.Snapshot, side account.Side) error {
 	if get(f, "action", "") != actionRelease {
 		return usererror.BadRequest("dry_run is allowed only with action=release")
-	}
-	if side == account.SideStandby {
-		snapshot = *snapshot.Standby
 	}
 
 	if decision := snapshot.AllowRelease(get(f, "count_reset", false), clock.Now()); decision.Denial != lockout.Allowed {
@@ -196,48 +199,24 @@ func (b *backend) dryRunRelease(f fields, snapshot account.Snapshot, side accoun
 	return nil
 }
 
-// applyCountReset applies count_reset, with which an operator states that Oracle has reset its count of failed logins.
-func (b *backend) applyCountReset(ctx context.Context, req request, snapshot account.Snapshot, side account.Side) error {
-	if !get(req.fields, "count_reset", false) {
-		return nil
-	}
-	if side == account.SideStandby {
-		snapshot = *snapshot.Standby
-	}
-	return b.engine.RecordCountReset(ctx, snapshot.Integration.Account(), snapshot.Policy)
-}
-
-func parseReconcileSide(f fields) (account.Side, error) {
-	switch side := account.Side(get(f, "account", string(account.SideCurrent))); side {
-	case account.SideCurrent, account.SideStandby:
-		return side, nil
-	}
-	return "", usererror.BadRequest("account must be current or standby")
-}
-
 // parseReconcileOptions parses the request's fields action and password, with which an operator tells the engine which password is valid.
 func parseReconcileOptions(f fields, owner account.PasswordOwner, side account.Side) (account.ReconcileOptions, error) {
-	action := get(f, "action", "")
+	action := account.ReconcileAction(get(f, "action", ""))
 	sent := get(f, "password", "")
-	for _, known := range account.ReconcileActions() {
-		if action != string(known) {
-			continue
-		}
-
-		switch adopt := known == account.Adopt; {
-		case adopt && sent == "":
-			return account.ReconcileOptions{}, usererror.BadRequest("action=adopt needs password: to log in with the stored one instead, run `%s`; "+
-				"if that is wrong and nobody knows the valid one, set a new password in Fusion, and send that", wording.ReleaseCommand(owner, side))
-		case !adopt && sent != "":
-			return account.ReconcileOptions{}, usererror.BadRequest("password is allowed only with action=adopt")
-		}
-		if err := input.CheckSecret("password", sent); err != nil {
-			return account.ReconcileOptions{}, err
-		}
-		return account.ReconcileOptions{Action: known, Side: side, Password: secret.New(sent)}, nil
+	switch {
+	case !slices.Contains(account.ReconcileActions(), action):
+		return account.ReconcileOptions{}, errUnknownAction()
+	case action == account.Adopt && sent == "":
+		return account.ReconcileOptions{}, usererror.BadRequest("action=adopt needs password: to log in with the stored one instead, run `%s`; "+
+			"if that is wrong and nobody knows the valid one, set a new password in Fusion, and send that", wording.ReleaseCommand(owner, side))
+	case action != account.Adopt && sent != "":
+		return account.ReconcileOptions{}, usererror.BadRequest("password is allowed only with action=adopt")
 	}
+	return account.ReconcileOptions{Action: action, Side: side, Password: secret.New(sent)}, input.CheckSecret("password", sent)
+}
 
-	return account.ReconcileOptions{}, usererror.BadRequest("action is required and must be one of %s", strings.Join(reconcileActions(), ", "))
+func errUnknownAction() error {
+	return usererror.BadRequest("action is required and must be one of %s", strings.Join(reconcileActions(), ", "))
 }
 
 // reconcilePassword logs in with the password that the operator named. If Oracle accepts the password, reconcilePassword stores it and

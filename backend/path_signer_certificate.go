@@ -14,10 +14,6 @@ import (
 )
 
 func pathSignerCertificate(b *backend) *framework.Path {
-	text := func(description string) *framework.FieldSchema {
-		return &framework.FieldSchema{Type: framework.TypeString, Required: true, Description: description}
-	}
-
 	return &framework.Path{
 		Pattern: nounSigners + "/" + namePattern + "/certificate$",
 		Fields:  map[string]*framework.FieldSchema{"name": nameField("signer")},
@@ -25,11 +21,11 @@ func pathSignerCertificate(b *backend) *framework.Path {
 			logical.ReadOperation: newOperation(b.signerCertificate, activeNode, "read", "signer-certificate",
 				"Read the certificate to import into Oracle, with the steps.",
 				responses("The next certificate if there is one, otherwise the current one.", map[string]*framework.FieldSchema{
-					"certificate": text("The certificate in PEM format."),
-					"alias":       text("Alias under which to import it in both places."),
-					"phase":       text("next or current."),
-					"sha1":        text("Thumbprint of the certificate, as Oracle's console shows it."),
-					"sha256":      text("Its fingerprint."),
+					"certificate": requiredTextField("The certificate in PEM format."),
+					"alias":       requiredTextField("Alias under which to import it in both places."),
+					"phase":       requiredTextField("next or current."),
+					"sha1":        requiredTextField("Thumbprint of the certificate, as Oracle's console shows it."),
+					"sha256":      requiredTextField("Its fingerprint."),
 					"not_after":   {Type: framework.TypeTime, Required: true, Description: "When the certificate expires."},
 					"steps":       {Type: framework.TypeStringSlice, Required: true, Description: "Steps in Oracle's console, in order."},
 				})),

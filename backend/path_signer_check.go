@@ -31,7 +31,5 @@ func (b *backend) signerCheck(ctx context.Context, req request) (*logical.Respon
 	if err != nil {
 		return nil, err
 	}
-
-	answer.Warnings = append(answer.Warnings, trial.Warnings...)
-	return answer, nil
+	return withWarnings(answer, trial.Warnings), nil
 }

@@ -178,9 +178,7 @@ func signerResponseData(mount, name string, entry store.SignerEntry, now time.Ti
 		"directory": signer.Directory,
 		"ca_cert":   entry.CACert,
 	})
-	if len(signer.AllowedIntegrations) > 0 {
-		data["allowed_integrations"] = signer.AllowedIntegrations
-	}
+	addLists(data, map[string][]string{"allowed_integrations": signer.AllowedIntegrations})
 	addTimes(data, map[string]time.Time{"state_since": entry.StateSince(), "last_success_time": signer.Health.LastSuccess})
 	return data
 }

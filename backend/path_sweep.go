@@ -34,12 +34,11 @@ func pathSweep(b *backend) *framework.Path {
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.UpdateOperation: newOperation(b.sweep, primaryNode, "sweep", "",
 				"Run every due check and rotation.", responses("Progress of the sweep.", map[string]*framework.FieldSchema{
-					"due":     number("Number of due checks and rotations."),
-					"checked": number("Checks made."),
-					"rotated": number("Rotations made."),
-					"skipped": number("Integrations skipped because they are paused or held."),
-					"failed": number(
-						"Rotations that failed, and checks that could not run or could not be stored."),
+					"due":       number("Number of due checks and rotations."),
+					"checked":   number("Checks made."),
+					"rotated":   number("Rotations made."),
+					"skipped":   number("Integrations skipped because they are paused or held."),
+					"failed":    number("Rotations that failed, and checks that could not run or could not be stored."),
 					"remaining": number("Unfinished checks and rotations, including those that limit left out."),
 					"results":   {Type: framework.TypeSlice, Required: true, Description: "For each integration: name, action, state, reason, due_since."},
 				})),
@@ -112,9 +111,7 @@ func sweepAnswer(p sweep.Progress) *logical.Response {
 	rows := make([]any, 0, len(p.Results))
 	for _, r := range p.Results {
 		row := map[string]any{"name": r.Name, "action": string(r.Action), "state": string(r.State), "reason": r.Reason}
-		if !r.DueSince.IsZero() {
-			row["due_since"] = clock.Stamp(r.DueSince)
-		}
+		addTimes(row, map[string]time.Time{"due_since": r.DueSince})
 		rows = append(rows, row)
 	}
 

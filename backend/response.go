@@ -22,9 +22,7 @@ func withWarnings(answer *logical.Response, warnings []string) *logical.Response
 	if answer == nil {
 		answer = &logical.Response{}
 	}
-	for _, warning := range warnings {
-		answer.AddWarning(warning)
-	}
+	answer.Warnings = append(answer.Warnings, warnings...)
 	return answer
 }
 

@@ -64,7 +64,7 @@ func (b *backend) syncRotationManager(ctx context.Context, req request) *logical
 	}
 
 	registers, err := b.syncPolicyRotationJob(ctx, req.MountPoint, req.name)
-	warning := classifyManagerError(err).warning(registers, err)
+	warning := managerWarning(registers, err)
 	if warning == "" {
 		return nil
 	}

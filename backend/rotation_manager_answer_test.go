@@ -17,53 +17,45 @@ import (
 func TestManagerErrorIsClassifiedByCodeAndText(t *testing.T) {
 	t.Parallel()
 	community := automatedrotationutil.ErrRotationManagerUnsupported.Error()
-	reached := map[rotationManagerSyncResult]bool{}
 	for name, tt := range map[string]struct {
 		err     error
-		want    rotationManagerSyncResult
 		written string // part of the warning when a schedule is written; empty for no warning
 		dropped string // part of the warning when a job is dropped
 	}{
-		"it works": {nil, managerOK, "", ""},
+		"it works": {nil, "", ""},
 		"a Vault that does not know the call": {
-			status.Error(codes.Unimplemented, "unknown method RegisterRotationJobWithResponse for service pb.SystemView"), managerAbsent,
+			status.Error(codes.Unimplemented, "unknown method RegisterRotationJobWithResponse for service pb.SystemView"),
 			"accepts no jobs from this plugin", "",
 		},
 		"the community edition": {
-			status.Error(codes.Internal, "error registering rotation job: "+community), managerAbsent,
+			status.Error(codes.Internal, "error registering rotation job: "+community),
 			"accepts no jobs from this plugin", "",
 		},
 		"the community edition in one process": {
-			fmt.Errorf("error registering rotation job: %s", community), managerAbsent, "accepts no jobs from this plugin", "",
+			fmt.Errorf("error registering rotation job: %s", community), "accepts no jobs from this plugin", "",
 		},
 		"a refusal": {
-			status.Error(codes.Internal, "rotation policy not found"), managerFailed,
+			status.Error(codes.Internal, "rotation policy not found"),
 			"refused the schedule (rotation policy not found)", "did not delete its job for this policy (rotation policy not found)",
 		},
-		"a refusal in one process": {errors.New("rotation policy not found"), managerFailed, "(rotation policy not found)", "(rotation policy not found)"},
+		"a refusal in one process": {errors.New("rotation policy not found"), "(rotation policy not found)", "(rotation policy not found)"},
 		"a connection that is broken": {
-			status.Error(codes.Unavailable, "transport is closing"), managerFailed,
+			status.Error(codes.Unavailable, "transport is closing"),
 			"(transport is closing)", "(transport is closing)",
 		},
 		"no response in time": {
-			status.Error(codes.DeadlineExceeded, "stream ended"), managerUnanswered,
+			status.Error(codes.DeadlineExceeded, "stream ended"),
 			"did not respond within 3 seconds", "may still have a job",
 		},
 		"no response in time in one process": {
-			fmt.Errorf("wait for its turn: %w", context.DeadlineExceeded), managerUnanswered, "did not respond within 3 seconds", "may still have a job",
+			fmt.Errorf("wait for its turn: %w", context.DeadlineExceeded), "did not respond within 3 seconds", "may still have a job",
 		},
 		"a manager that waited too long itself": {
-			status.Error(codes.Internal, context.DeadlineExceeded.Error()), managerUnanswered, "did not respond within 3 seconds", "may still have a job",
+			status.Error(codes.Internal, context.DeadlineExceeded.Error()), "did not respond within 3 seconds", "may still have a job",
 		},
 	} {
-		got := classifyManagerError(tt.err)
-		reached[got] = true
-		if got != tt.want {
-			t.Errorf("%s: read as %q, want %q", name, got, tt.want)
-		}
-
 		for registers, want := range map[bool]string{true: tt.written, false: tt.dropped} {
-			warning := got.warning(registers, tt.err)
+			warning := managerWarning(registers, tt.err)
 			if !strings.Contains(warning, want) || (want == "") != (warning == "") {
 				t.Errorf("%s: warned with %q, want %q in it", name, warning, want)
 			}
@@ -73,12 +65,6 @@ func TestManagerErrorIsClassifiedByCodeAndText(t *testing.T) {
 			if strings.Contains(warning, "rpc error") {
 				t.Errorf("%s: %q is not for people", name, warning)
 			}
-		}
-	}
-
-	for _, answer := range []rotationManagerSyncResult{managerOK, managerAbsent, managerUnanswered, managerFailed} {
-		if !reached[answer] {
-			t.Errorf("nothing is read as %q", answer)
 		}
 	}
 }

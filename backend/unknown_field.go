@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
 
+	"vault-plugin-secrets-oracle-financials/internal/prose"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
@@ -55,7 +56,7 @@ func checkFieldNames(path *framework.Path, sent map[string]any) error {
 
 	text := "unknown field; its name is not repeated here, because it could be a misplaced secret."
 	if len(valid) > 0 {
-		text += " It is not " + strings.Join(valid, " or ") + "."
+		text += " It is not " + prose.Or(valid) + "."
 	}
 	return usererror.New(usererror.UnknownField, "%s This path accepts %s", text, fieldList(path))
 }

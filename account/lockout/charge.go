@@ -9,7 +9,7 @@ import (
 type Charge struct {
 	ID      string  `json:"id"`
 	Subject Subject `json:"for,omitzero"` // the credential that was tried; zero for a password that is not stored
-	// OtherPassword marks a login that did not use the stored password. Its refusal does not start a hold. Older versions omit the field.
+	// OtherPassword marks a login that did not use the stored password. Its refusal does not start a hold. Older charges lack the field.
 	OtherPassword bool        `json:"other,omitempty"`
 	By            Initiator   `json:"by"`
 	State         ChargeState `json:"state"`

@@ -18,7 +18,7 @@ var (
 )
 
 // parseScope removes the white space that copying from Oracle's console adds to an OAuth scope, and keeps one space between two scopes (RFC
-// 6749, 3.3). Every write parses the stored scope again, so parseScope must return unchanged any scope that this or an earlier release has
+// 6749, 3.3). Every write parses the stored scope again, so parseScope must return unchanged any scope that this or an earlier build has
 // stored.
 func parseScope(text string) string {
 	var scopes []string
