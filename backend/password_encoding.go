@@ -39,8 +39,8 @@ func withNonASCIIWarning(answer *logical.Response, f fields) *logical.Response {
 // withEncodingHint appends the warning about non-ASCII characters, if any, to a LoginRefused error. Oracle may have refused a correct
 // password because it expected another encoding.
 func withEncodingHint(err error, f fields) error {
-	var user *usererror.Error
-	if warning := nonASCIILoginWarning(f); warning != "" && errors.As(err, &user) && user.Code == usererror.LoginRefused {
+	user, ok := errors.AsType[*usererror.Error](err)
+	if warning := nonASCIILoginWarning(f); warning != "" && ok && user.Code == usererror.LoginRefused {
 		hinted := *user
 		hinted.Text += "; " + warning
 		return &hinted

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/input"
+	"vault-plugin-secrets-oracle-financials/internal/prose"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
@@ -33,7 +34,7 @@ type settings struct {
 // readSettings reads and validates the settings. Its errors name settings and never repeat a value.
 func readSettings(from Source) (settings, error) {
 	if missing := from.missing(); len(missing) > 0 {
-		return settings{}, fmt.Errorf("give %s; --help has an example", inWords(missing))
+		return settings{}, fmt.Errorf("give %s; --help has an example", prose.And(missing))
 	}
 
 	pod, errPod := from.address("SERVER_URL")
@@ -251,13 +252,4 @@ func (s Source) token(name string) (credential, error) {
 		return credential{}, fmt.Errorf("%s must be an access token that names a user, as token/ gives it", s.secretLabel(name))
 	}
 	return credential{username: user, token: secret.New(text), ends: ends}, nil
-}
-
-// inWords joins names as in "a, b and c".
-func inWords(names []string) string {
-	last := len(names) - 1
-	if last < 1 {
-		return strings.Join(names, "")
-	}
-	return strings.Join(names[:last], ", ") + " and " + names[last]
 }

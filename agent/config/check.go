@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"vault-plugin-secrets-oracle-financials/internal/prose"
 )
 
 // ValidateValues returns an error that lists every fault of the configuration. It does not open the files that the configuration names.
@@ -45,25 +47,25 @@ func (v Vault) faults() []Fault {
 // faults returns the errors in vault.auth, such as missing keys and keys that belong to another auth method.
 func (a Auth) faults() []Fault {
 	const section = "vault.auth"
-	present := a.presentKeys()
 	if !slices.Contains(AuthMethods(), a.Method) {
-		return []Fault{{Key: section + ".method", Text: "must be " + joinOr(AuthMethods())}}
+		return []Fault{{Key: section + ".method", Text: "must be " + prose.Or(AuthMethods())}}
 	}
 
 	var faults []Fault
 	for _, key := range keysOf(reflect.TypeFor[Auth]()) {
-		if present[key] && !slices.Contains(a.Method.allowedKeys(), key) {
+		if isSet(a, key) && !a.Method.allows(key) {
 			faults = append(faults, Fault{
 				Key:             join(section, key),
 				mayBeSideEffect: true,
 				Text: fmt.Sprintf("is not valid for the method %s: remove it, or set vault.auth.method to %s",
-					a.Method, joinOr(methodsAllowing(key))),
+					a.Method, prose.Or(methodsAllowing(key))),
 			})
 		}
 	}
 
-	for _, key := range a.Method.requiredKeys() {
-		if !present[key] {
+	needed, _ := a.Method.keys()
+	for _, key := range needed {
+		if !isSet(a, key) {
 			faults = append(faults, Fault{
 				Key:             join(section, key),
 				mayBeSideEffect: true,
@@ -72,7 +74,7 @@ func (a Auth) faults() []Fault {
 		}
 	}
 
-	bothOrNeither := present["role_id"] == present["role_id_file"]
+	bothOrNeither := (a.RoleID == "") == (a.RoleIDFile == "")
 	if a.Method == MethodAppRole && bothOrNeither {
 		faults = append(faults, Fault{
 			Key:             section,
@@ -88,7 +90,7 @@ func (a Auth) faults() []Fault {
 }
 
 func methodsAllowing(key string) []AuthMethod {
-	return slices.DeleteFunc(AuthMethods(), func(m AuthMethod) bool { return !slices.Contains(m.allowedKeys(), key) })
+	return slices.DeleteFunc(AuthMethods(), func(m AuthMethod) bool { return !m.allows(key) })
 }
 
 func (c Config) mountFaults() []Fault {
@@ -128,10 +130,10 @@ func (c Config) topLevelFaults() []Fault {
 		faults = append(faults, Fault{Key: "external_url", Text: problem})
 	}
 	if !slices.Contains(LogLevels(), c.LogLevel) {
-		faults = append(faults, Fault{Key: "log_level", Text: "must be " + joinOr(LogLevels())})
+		faults = append(faults, Fault{Key: "log_level", Text: "must be " + prose.Or(LogLevels())})
 	}
 	if !slices.Contains(LogFormats(), c.LogFormat) {
-		faults = append(faults, Fault{Key: "log_format", Text: "must be " + joinOr(LogFormats())})
+		faults = append(faults, Fault{Key: "log_format", Text: "must be " + prose.Or(LogFormats())})
 	}
 
 	if len(c.Receivers) > 0 && c.StateDir == "" {
@@ -181,17 +183,4 @@ func addressProblem(text string, socketSchemes ...string) string {
 	}
 
 	return ""
-}
-
-// joinOr formats a list as "a, b or c".
-func joinOr[T ~string](list []T) string {
-	texts := make([]string, len(list))
-	for i, item := range list {
-		texts[i] = string(item)
-	}
-	if len(texts) < 2 {
-		return strings.Join(texts, "")
-	}
-	last := len(texts) - 1
-	return strings.Join(texts[:last], ", ") + " or " + texts[last]
 }

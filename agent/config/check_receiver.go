@@ -2,9 +2,12 @@ package config
 
 import (
 	"fmt"
+	"reflect"
 	"regexp"
 	"slices"
 	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/prose"
 )
 
 var receiverName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$`)
@@ -21,7 +24,7 @@ func (r Receiver) faults(key string) []Fault {
 	}
 
 	if !slices.Contains(Severities(), r.MinSeverity) {
-		add("min_severity", "must be "+joinOr(Severities()))
+		add("min_severity", "must be "+prose.Or(Severities()))
 	}
 	if r.RepeatInterval != 0 && r.RepeatInterval < MinRepeat {
 		add("repeat_interval", "is too short: set at least 1m, or 0 to send no reminders")
@@ -37,7 +40,7 @@ func (r Receiver) faults(key string) []Fault {
 func (r Receiver) typeFaults(key string) []Fault {
 	rules, known := r.Type.rules()
 	if !known {
-		return []Fault{{Key: join(key, "type"), Text: "must be " + joinOr(ReceiverTypes()), mayBeSideEffect: r.Type == ""}}
+		return []Fault{{Key: join(key, "type"), Text: "must be " + prose.Or(ReceiverTypes()), mayBeSideEffect: r.Type == ""}}
 	}
 
 	var faults []Fault
@@ -47,38 +50,17 @@ func (r Receiver) typeFaults(key string) []Fault {
 		faults = r.urlFaults(key, rules)
 	}
 
-	// Here url and url_file are at most optional, because urlFaults checks whether one of them is required.
-	urlRule := min(rules.urlRule, optional)
-	for _, field := range []struct {
-		name   string
-		set    bool
-		demand keyRule
-	}{
-		{"url", r.URL != "", urlRule},
-		{"url_file", r.URLFile != "", urlRule},
-		{"secret_file", r.SecretFile != "", rules.secretFileRule},
-		{"routing_key_file", r.RoutingKeyFile != "", rules.routingKeyFileRule},
-		{"smtp_server", r.SMTPServer != "", rules.emailKeysRule},
-		{"tls", r.TLS != "", rules.emailKeysRule},
-		{"from", r.From != "", rules.emailKeysRule},
-		{"to", r.To != nil, rules.emailKeysRule},
-		{"username", r.Username != "", rules.emailKeysRule},
-		{"password_file", r.PasswordFile != "", rules.emailKeysRule},
-		{"token_url", r.TokenURL != "", rules.emailKeysRule},
-		{"client_id", r.ClientID != "", rules.emailKeysRule},
-		{"client_secret_file", r.ClientSecretFile != "", rules.emailKeysRule},
-		{"scope", r.OAuthScope != "", rules.emailKeysRule},
-	} {
-		switch {
-		case field.demand == forbidden && field.set:
+	for _, name := range keysOf(reflect.TypeFor[Receiver]()) {
+		switch rule := rules.of(name); {
+		case rule == forbidden && isSet(r, name):
 			faults = append(faults, Fault{
-				Key:             join(key, field.name),
+				Key:             join(key, name),
 				mayBeSideEffect: true,
 				Text:            fmt.Sprintf("is not valid for a receiver of the type %s: remove it", r.Type),
 			})
-		case field.demand == required && !field.set:
+		case rule == required && !isSet(r, name):
 			faults = append(faults, Fault{
-				Key:             join(key, field.name),
+				Key:             join(key, name),
 				mayBeSideEffect: true,
 				Text:            fmt.Sprintf("is missing, but a receiver of the type %s requires it: name the file with the secret", r.Type),
 			})
@@ -86,6 +68,21 @@ func (r Receiver) typeFaults(key string) []Fault {
 	}
 
 	return faults
+}
+
+// of returns the rule for one key of a receiver.
+func (rules receiverTypeRules) of(key string) keyRule {
+	switch key {
+	case "url", "url_file":
+		return min(rules.urlRule, optional) // urlFaults checks whether one of them is required
+	case "secret_file":
+		return rules.secretFileRule
+	case "routing_key_file":
+		return rules.routingKeyFileRule
+	case "smtp_server", "tls", "from", "to", "username", "password_file", "token_url", "client_id", "client_secret_file", "scope":
+		return rules.emailKeysRule
+	}
+	return optional
 }
 
 // urlFaults returns the mistake in url and url_file, if any. A type takes only url_file, only url, or exactly one of the two.

@@ -36,7 +36,7 @@ type Vault struct {
 	Auth      Auth   `yaml:"auth"`
 }
 
-// Auth configures the login to Vault. Which keys are allowed or required depends on Method; see AuthMethod.allowedKeys and requiredKeys.
+// Auth configures the login to Vault. Which keys are allowed or required depends on Method; see AuthMethod.keys.
 type Auth struct {
 	Method AuthMethod `yaml:"method"`
 	// Mount is the path of the auth method, without "auth/". It defaults to the method's name.

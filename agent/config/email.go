@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"vault-plugin-secrets-oracle-financials/internal/prose"
 )
 
 // TLSMode says how the connection to a mail server is encrypted.
@@ -46,7 +48,7 @@ func (r Receiver) emailFaults(key string) []Fault {
 
 	switch {
 	case !slices.Contains(TLSModes(), r.TLS):
-		add("tls", "must be "+joinOr(TLSModes()))
+		add("tls", "must be "+prose.Or(TLSModes()))
 	case r.TokenURL+r.ClientID+r.ClientSecretFile+r.OAuthScope != "": // any key for OAuth is set
 		faults = append(faults, r.oauthFaults(key)...)
 	case r.TLS == TLSNone && (r.Username != "" || r.PasswordFile != ""):
@@ -95,18 +97,8 @@ func (r Receiver) oauthFaults(key string) []Fault {
 		}}
 	}
 
-	var missing []string
-	for _, field := range []struct{ name, value string }{
-		{"username", r.Username},
-		{"token_url", r.TokenURL},
-		{"client_id", r.ClientID},
-		{"client_secret_file", r.ClientSecretFile},
-		{"scope", r.OAuthScope},
-	} {
-		if field.value == "" {
-			missing = append(missing, field.name)
-		}
-	}
+	needed := []string{"username", "token_url", "client_id", "client_secret_file", "scope"}
+	missing := slices.DeleteFunc(needed, func(name string) bool { return isSet(r, name) })
 
 	var faults []Fault
 	if len(missing) > 0 {

@@ -2,6 +2,7 @@ package config
 
 import (
 	"fmt"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -31,28 +32,23 @@ type Flag struct {
 func (c *Config) readFlags(flags []Flag) []Fault {
 	var faults []Fault
 	for _, flag := range flags {
-		if problem := c.setKeyFromText(flag.Key, flag.Value); problem != "" {
-			faults = append(faults, Fault{Place: flag.Name, Key: flag.Key, Text: problem})
-			continue
-		}
-		c.keyLocations.envOrFlagByKey[flag.Key] = flag.Name
+		faults = append(faults, c.override(flag)...)
 	}
 	c.normalize()
 	return faults
 }
 
+// override sets a key from a flag or an environment variable, and records that as the key's place.
+func (c *Config) override(from Flag) []Fault {
+	if problem := c.setKeyFromText(from.Key, from.Value); problem != "" {
+		return []Fault{{Place: from.Name, Key: from.Key, Text: problem}}
+	}
+	c.keyLocations.envOrFlagByKey[from.Key] = from.Name
+	return nil
+}
+
 // setKeyFromText assigns text to key. It returns a description of the problem, or "" on success.
 func (c *Config) setKeyFromText(key, text string) string {
-	textFields := map[string]*string{
-		"listen":             &c.Listen,
-		"external_url":       &c.ExternalURL,
-		"web_config_file":    &c.WebConfigFile,
-		"state_dir":          &c.StateDir,
-		"log_level":          &c.LogLevel,
-		"log_format":         &c.LogFormat,
-		"heartbeat_url_file": &c.HeartbeatURLFile,
-	}
-
 	switch {
 	case !slices.Contains(OverridableKeys(), key):
 		return "can be set in the configuration file only"
@@ -77,7 +73,8 @@ func (c *Config) setKeyFromText(key, text string) string {
 		}
 		c.PublicPage = public
 	default:
-		*textFields[key] = text
+		field, _ := fieldOf(reflect.ValueOf(c).Elem(), key) // the other keys are text
+		field.SetString(text)
 	}
 
 	return ""
@@ -87,18 +84,11 @@ func (c *Config) setKeyFromText(key, text string) string {
 func (c *Config) fillOmittedFromEnvironment(environ func(string) string) []Fault {
 	var faults []Fault
 	for _, key := range OverridableKeys() {
-		source := EnvVarName(key)
-		text := environ(source)
-		if _, present := c.keyLocations.lines[key]; present || text == "" {
-			continue
+		name := EnvVarName(key)
+		if text := environ(name); text != "" && !c.keyLocations.inFile(key) {
+			faults = append(faults, c.override(Flag{Name: name, Key: key, Value: text})...)
 		}
-		if problem := c.setKeyFromText(key, text); problem != "" {
-			faults = append(faults, Fault{Place: source, Key: key, Text: problem})
-			continue
-		}
-		c.keyLocations.envOrFlagByKey[key] = source
 	}
-
 	return faults
 }
 

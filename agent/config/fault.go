@@ -21,12 +21,7 @@ type Fault struct {
 
 // String formats the fault as "place: key: text".
 func (f Fault) String() string {
-	var present []string
-	for _, part := range []string{f.Place, f.Key, f.Text} {
-		if part != "" {
-			present = append(present, part)
-		}
-	}
+	present := slices.DeleteFunc([]string{f.Place, f.Key, f.Text}, func(part string) bool { return part == "" })
 	return strings.Join(present, ": ")
 }
 

@@ -30,6 +30,12 @@ func fieldOf(section reflect.Value, key string) (reflect.Value, bool) {
 	return section.Field(at), true
 }
 
+// isSet reports whether a key of a section, such as Auth or Receiver, has a value.
+func isSet(section any, key string) bool {
+	field, known := fieldOf(reflect.ValueOf(section), key)
+	return known && !field.IsZero()
+}
+
 func join(section, key string) string {
 	if section == "" {
 		return key

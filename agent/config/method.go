@@ -1,5 +1,7 @@
 package config
 
+import "slices"
+
 // AuthMethod is a Vault auth method.
 type AuthMethod string
 
@@ -21,64 +23,32 @@ func AuthMethods() []AuthMethod {
 // KubernetesTokenFile is the file in which Kubernetes provides a container's service account token.
 const KubernetesTokenFile = "/var/run/secrets/kubernetes.io/serviceaccount/token" //nolint:gosec // a path, not a token
 
-// allowedKeys returns the keys of vault.auth that the method accepts, except "method".
-func (m AuthMethod) allowedKeys() []string {
+// keys returns the keys of vault.auth that the method needs, and the others that it accepts besides "method".
+func (m AuthMethod) keys() (needed, others []string) {
 	switch m {
-	case MethodToken:
-		return nil
+	case MethodToken: // it has none
 	case MethodTokenFile:
-		return []string{"token_file"}
-	case MethodAppRole:
-		return []string{"mount", "role_id", "role_id_file", "secret_id_file", "secret_id_wrapped"}
-	case MethodKubernetes, MethodJWT:
-		return []string{"mount", "role", "jwt_file"}
-	case MethodCert:
-		return []string{"mount", "client_cert", "client_key", "cert_name"}
-	}
-
-	return nil
-}
-
-// requiredKeys returns the keys that the method needs. AppRole also needs role_id or role_id_file, which Auth.faults checks. JWT
-// does not need a role, because Vault can use the mount's default_role.
-func (m AuthMethod) requiredKeys() []string {
-	switch m {
-	case MethodToken:
-		return nil
-	case MethodTokenFile:
-		return []string{"token_file"}
-	case MethodAppRole:
-		return []string{"secret_id_file"}
+		return []string{"token_file"}, nil
+	case MethodAppRole: // it also needs role_id or role_id_file, which Auth.faults checks
+		return []string{"secret_id_file"}, []string{"mount", "role_id", "role_id_file", "secret_id_wrapped"}
 	case MethodKubernetes:
-		return []string{"role", "jwt_file"}
-	case MethodJWT:
-		return []string{"jwt_file"}
+		return []string{"role", "jwt_file"}, []string{"mount"}
+	case MethodJWT: // without a role, Vault uses the mount's default_role
+		return []string{"jwt_file"}, []string{"mount", "role"}
 	case MethodCert:
-		return []string{"client_cert", "client_key"}
+		return []string{"client_cert", "client_key"}, []string{"mount", "cert_name"}
 	}
 
-	return nil
+	return nil, nil
 }
 
-// presentKeys reports for each key, except "method", whether it has a value.
-func (a Auth) presentKeys() map[string]bool {
-	return map[string]bool{
-		"mount":             a.Mount != "",
-		"token_file":        a.TokenFile != "",
-		"role_id":           a.RoleID != "",
-		"role_id_file":      a.RoleIDFile != "",
-		"secret_id_file":    a.SecretIDFile != "",
-		"secret_id_wrapped": a.SecretIDWrapped,
-		"role":              a.Role != "",
-		"jwt_file":          a.JWTFile != "",
-		"client_cert":       a.ClientCert != "",
-		"client_key":        a.ClientKey != "",
-		"cert_name":         a.CertName != "",
-	}
+func (m AuthMethod) allows(key string) bool {
+	needed, others := m.keys()
+	return key == "method" || slices.Contains(needed, key) || slices.Contains(others, key)
 }
 
 func (a Auth) withDefaults() Auth {
-	if a.Mount == "" && len(a.Method.allowedKeys()) > 1 {
+	if a.Mount == "" && a.Method.allows("mount") {
 		a.Mount = string(a.Method)
 	}
 	if a.Method == MethodKubernetes && a.JWTFile == "" {

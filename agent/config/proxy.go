@@ -7,6 +7,8 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+
+	"vault-plugin-secrets-oracle-financials/internal/prose"
 )
 
 // ProxyClientAuthMode selects how a proxy authenticates its clients.
@@ -112,7 +114,7 @@ func (p Proxy) faults(section string) []Fault {
 	}
 
 	if logins := []ProxyClientAuthMode{LoginConnector, LoginNone}; p.Login != LoginDefault && !slices.Contains(logins, p.Login) {
-		faults = append(faults, Fault{Key: join(section, "login"), Text: "must be " + joinOr(logins)})
+		faults = append(faults, Fault{Key: join(section, "login"), Text: "must be " + prose.Or(logins)})
 	}
 	if p.PublicURL != "" && !publicURL.MatchString(p.PublicURL) {
 		faults = append(faults, Fault{Key: join(section, "public_url"), Text: "must be scheme, host and optional port, such as https://fusion.example.com"})

@@ -2,8 +2,8 @@ package config
 
 import (
 	"errors"
-	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -46,25 +46,15 @@ func (t *TimeOfDay) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// String formats the time as HH:MM.
-func (t TimeOfDay) String() string { return fmt.Sprintf("%02d:%02d", int(t)/60, int(t)%60) }
-
 // Weekday is a day of the week, numbered as time.Weekday and written mon to sun.
 type Weekday time.Weekday
 
-// dayNames returns the names in the order of time.Weekday.
-func dayNames() []string { return []string{"sun", "mon", "tue", "wed", "thu", "fri", "sat"} }
-
 // UnmarshalText parses "mon" to "sun", ignoring case.
 func (w *Weekday) UnmarshalText(text []byte) error {
-	for i, name := range dayNames() {
-		if strings.EqualFold(name, string(text)) {
-			*w = Weekday(i)
-			return nil
-		}
+	day := slices.Index([]string{"sun", "mon", "tue", "wed", "thu", "fri", "sat"}, strings.ToLower(string(text)))
+	if day < 0 {
+		return errors.New("is not a day: write mon, tue, wed, thu, fri, sat or sun")
 	}
-	return errors.New("is not a day: write mon, tue, wed, thu, fri, sat or sun")
+	*w = Weekday(day)
+	return nil
 }
-
-// String returns the day's three-letter name.
-func (w Weekday) String() string { return dayNames()[w] }

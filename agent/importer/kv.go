@@ -12,12 +12,12 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/hashicorp/vault/api"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/vaultauth"
+	"vault-plugin-secrets-oracle-financials/internal/prose"
 )
 
 // KVClient is the part of *engine.Client that reads a KV engine.
@@ -123,10 +123,7 @@ func (r *kvReader) apiPath(prefix, name string) string {
 
 // where returns the path of a secret for the results. It shortens a long path, because the table of results is as wide as the longest.
 func (r *kvReader) where(name string) string {
-	if utf8.RuneCountInString(name) > account.MaxNameLength {
-		name = fmt.Sprintf("%.*s…", account.MaxNameLength, name)
-	}
-	return r.mount + name
+	return r.mount + prose.Shorten(name, account.MaxNameLength)
 }
 
 // listRecursively adds all secrets below a folder to r.secrets, including those in its subfolders.

@@ -116,7 +116,7 @@ func TestLongPathIsShortenedInResults(t *testing.T) {
 	if name := claims(source)[0]; !isError(name) {
 		t.Errorf("got a name of %d characters, want an error", len(name))
 	}
-	equal(t, []string{source.Users[0].Where}, "kv/"+strings.Repeat("a", 128)+"…")
+	equal(t, []string{source.Users[0].Where}, "kv/"+strings.Repeat("a", 127)+"…")
 }
 
 // A folderKV is a fakeKV with a number of folders, each of which holds one user.

@@ -16,6 +16,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/input"
+	"vault-plugin-secrets-oracle-financials/internal/prose"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -97,9 +98,7 @@ func parseModules(text string) (string, error) {
 		for _, name := range names {
 			module, err := oracle.ParseModule(name)
 			if err != nil {
-				known := oracle.ModuleCodes()
-				last := len(known) - 1
-				return "", fmt.Errorf("must be a list of %s and %s", strings.Join(known[:last], ", "), known[last])
+				return "", errors.New("must be a list of " + prose.And(oracle.ModuleCodes()))
 			}
 			codes = append(codes, string(module))
 		}
