@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/retry"
 )
 
 // Resource paths of an identity domain (REST API for Identity Domains, OCI IAM).
@@ -89,7 +90,7 @@ func (c *Client) queryUsers(ctx context.Context, endpoint Endpoint, auth credent
 	})
 
 	if answer.Outcome == Throttled {
-		answer.RetryAfter = parseRetryAfter(header.Get("Retry-After"), clock.Now())
+		answer.RetryAfter = min(retry.After(header, clock.Now()), maxRetryAfter)
 	}
 	return list.users, answer
 }

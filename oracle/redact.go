@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/text/encoding/charmap"
 
+	"vault-plugin-secrets-oracle-financials/internal/prose"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
@@ -88,29 +89,7 @@ func containsRecoded(line, password string) bool {
 
 // oneLine removes unprintable characters, collapses white space and truncates text to maxSearchedChars characters.
 func oneLine(text string) string {
-	var b strings.Builder
-	length := 0
-	space := false
-	for _, r := range text {
-		switch {
-		case unicode.IsSpace(r):
-			space = length > 0
-			continue
-		case !unicode.IsPrint(r):
-			continue
-		case length >= maxSearchedChars:
-			return b.String()
-		case space:
-			b.WriteByte(' ')
-			length++
-		}
-
-		space = false
-		b.WriteRune(r)
-		length++
-	}
-
-	return b.String()
+	return prose.Shorten(prose.Line(text, prose.Drop), maxSearchedChars)
 }
 
 // containsSecret reports whether line contains a secret of the credential.

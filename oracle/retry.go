@@ -4,16 +4,15 @@ import (
 	"context"
 	"errors"
 	"math/rand/v2"
-	"net"
 	"net/http"
 	"net/url"
-	"strings"
 	"time"
 
 	"github.com/hashicorp/go-retryablehttp"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/evidence"
+	"vault-plugin-secrets-oracle-financials/internal/netfail"
 	"vault-plugin-secrets-oracle-financials/internal/netproxy"
 )
 
@@ -48,7 +47,7 @@ func (r *requestRetryState) isRetryable(err error) bool {
 	if r.isLogin && r.trip.mayHaveReachedServer() {
 		return false
 	}
-	return !isTLSFailure(err) && !errors.Is(err, errTooLate)
+	return !netfail.IsTLS(err) && !errors.Is(err, errTooLate)
 }
 
 // backoff implements retryablehttp.Backoff. It returns the delay that shouldRetry computed from Retry-After or by exponential backoff.
@@ -86,19 +85,19 @@ func transportFailure(err error, trip *attemptTrackingTransport, auth credential
 	}
 
 	// Cancellations, proxy failures and timeouts get a message of their own. For any other failure, Detail is the text of err.
-	switch proxyErr := netproxy.Explain(err); {
-	case errors.Is(err, context.Canceled):
+	switch cause := netfail.CauseOf(err); {
+	case cause == netfail.Cancelled:
 		answer.Detail = "the request was cancelled"
 		return answer
 	case answer.Delivery == Answered: // keep the outcome of the last response
-	case proxyErr != nil:
-		answer.Detail = proxyErr.Error()
+	case cause == netfail.Proxy:
+		answer.Detail = netproxy.Explain(err).Error()
 		return answer
 	case isTimeout(err):
 		answer.Outcome = Timeout
 		answer.Detail = "no response in time"
 		return answer
-	case answer.Delivery == NotSent && isTLSFailure(err):
+	case answer.Delivery == NotSent && netfail.IsTLS(err):
 		answer.Outcome = TLSFailure
 	}
 
@@ -109,22 +108,4 @@ func transportFailure(err error, trip *attemptTrackingTransport, auth credential
 	return answer
 }
 
-func isTimeout(err error) bool {
-	var network net.Error
-	return errors.Is(err, context.DeadlineExceeded) || errors.Is(err, errTooLate) ||
-		(errors.As(err, &network) && network.Timeout())
-}
-
-// isTLSFailure reports whether err is a protocol or certificate failure. crypto/tls exports few error types, but all its messages,
-// including server alerts, start with "tls: ".
-func isTLSFailure(err error) bool {
-	if errors.Is(err, http.ErrSchemeMismatch) {
-		return true
-	}
-	for ; err != nil; err = errors.Unwrap(err) {
-		if strings.HasPrefix(err.Error(), "tls: ") {
-			return true
-		}
-	}
-	return false
-}
+func isTimeout(err error) bool { return netfail.IsTimeout(err) || errors.Is(err, errTooLate) }

@@ -11,7 +11,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"strconv"
 	"strings"
 	"time"
 
@@ -19,6 +18,7 @@ import (
 	"github.com/go-jose/go-jose/v4/jwt"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/retry"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
@@ -149,7 +149,7 @@ func (c *Client) requestTokenByGrant(
 		domainTime = now
 	}
 	if answer.Outcome == Throttled || answer.Outcome == Unavailable {
-		answer.RetryAfter = parseRetryAfter(lastReply.header.Get("Retry-After"), domainTime)
+		answer.RetryAfter = min(retry.After(lastReply.header, domainTime), maxRetryAfter)
 	}
 	return UserToken{}, refusalOf(answer, lastReply.body), answer, now.Sub(domainTime)
 }
@@ -164,15 +164,6 @@ func clockAdvice(ahead time.Duration) string {
 		direction = "behind"
 	}
 	return fmt.Sprintf(" Vault's clock is %s %s the domain's: correct it first.", ahead.Abs().Round(time.Second), direction)
-}
-
-// parseRetryAfter converts a Retry-After value (a date or seconds) to a delay of at most maxRetryAfter. An empty value yields 0.
-func parseRetryAfter(value string, serverTime time.Time) time.Duration {
-	if at, err := http.ParseTime(value); err == nil {
-		return min(max(0, at.Sub(serverTime)), maxRetryAfter)
-	}
-	seconds, _ := strconv.ParseInt(value, 10, 32) // yields 0 if malformed, and math.MaxInt32 if too large
-	return min(max(0, time.Duration(seconds)*time.Second), maxRetryAfter)
 }
 
 // refusalOf returns why the identity domain refused a token request, or NotRefused if the request failed in another way. The OAuth error

@@ -1,9 +1,10 @@
 package plugin
 
 import (
-	"errors"
 	"os"
 	"path/filepath"
+
+	"github.com/natefinch/atomic"
 )
 
 // CopyTo copies the running program into dir, and returns the copy's path. The plugin's image needs this, because it contains no cp.
@@ -16,22 +17,15 @@ func CopyTo(dir string) (string, error) {
 		return "", err
 	}
 
-	program, err := os.ReadFile(self) //nolint:gosec // G304: the running program
+	program, err := os.Open(self) //nolint:gosec // G304: the running program
 	if err != nil {
 		return "", err
 	}
-
-	file, err := os.CreateTemp(dir, ".copy-*")
-	if err != nil {
-		return "", err
-	}
-	defer os.Remove(file.Name()) //nolint:errcheck // the file is gone after the rename
-
-	_, err = file.Write(program)
-	if err := errors.Join(err, file.Chmod(0o755), file.Sync(), file.Close()); err != nil {
-		return "", err
-	}
+	defer program.Close() //nolint:errcheck // opened for reading
 
 	path := filepath.Join(dir, Name+"-"+Version().Version)
-	return path, os.Rename(file.Name(), path)
+	if err := atomic.WriteFile(path, program); err != nil {
+		return "", err
+	}
+	return path, os.Chmod(path, 0o755) //nolint:gosec // G302: Vault may run as another user
 }

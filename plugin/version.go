@@ -1,6 +1,7 @@
 package plugin
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"io"
@@ -9,6 +10,7 @@ import (
 	"strings"
 
 	"vault-plugin-secrets-oracle-financials/backend"
+	"vault-plugin-secrets-oracle-financials/internal/buildinfo"
 )
 
 // Name is the name of the plugin's executable, and its usual name in Vault's catalog.
@@ -17,9 +19,6 @@ const Name = "vault-plugin-secrets-oracle-financials"
 // Set by the linker: -X MODULE/plugin.version=v1.2.3
 var version, commit, buildTime string
 
-// unreleased is the version prefix of builds made before the first Git tag. Vault requires a semantic version with a leading v.
-const unreleased = "v0.1.0-dev"
-
 // dirty is the suffix with which Go marks a build with uncommitted changes.
 const dirty = "+dirty"
 
@@ -27,12 +26,13 @@ const sdkModule = "github.com/hashicorp/vault/sdk"
 
 // Version returns the build's version. Values set by the linker take precedence over Go's build information.
 func Version() backend.Version {
-	v := backend.Version{Name: Name, Version: version, Commit: commit, BuildTime: buildTime}
-	if info, ok := debug.ReadBuildInfo(); ok {
-		fill(&v, info)
-	}
-	if v.Version == "" {
-		v.Version = unreleased + dirty
+	build := buildinfo.Read(buildinfo.Build{Version: version, Commit: commit, Time: buildTime})
+	v := backend.Version{
+		Name:       Name,
+		Version:    cmp.Or(build.Version, buildinfo.Unreleased+dirty),
+		Commit:     build.Commit,
+		BuildTime:  build.Time,
+		SDKVersion: sdkVersion(),
 	}
 
 	// Vault's catalog holds one binary per version, so add a checksum to tell builds with uncommitted changes apart.
@@ -62,25 +62,14 @@ func checksumSuffix() string {
 	return fmt.Sprintf(".%.4x", hash.Sum(nil))
 }
 
-func fill(v *backend.Version, info *debug.BuildInfo) {
-	if v.Version == "" && strings.HasPrefix(info.Main.Version, "v") {
-		// Replace the v0.0.0 that Go gives an untagged build. Vault runs the highest registered version on a new mount, and would otherwise
-		// prefer an earlier build labeled v0.1.0-dev.
-		v.Version = strings.Replace(info.Main.Version, "v0.0.0-", unreleased+".", 1)
-	}
-
-	for _, setting := range info.Settings {
-		switch {
-		case setting.Key == "vcs.revision" && v.Commit == "":
-			v.Commit = setting.Value
-		case setting.Key == "vcs.time" && v.BuildTime == "":
-			v.BuildTime = setting.Value
+// sdkVersion returns the version of Vault's SDK in this build, or "" if it is unknown.
+func sdkVersion() string {
+	if info, ok := debug.ReadBuildInfo(); ok {
+		for _, module := range info.Deps {
+			if module.Path == sdkModule {
+				return module.Version
+			}
 		}
 	}
-
-	for _, module := range info.Deps {
-		if module.Path == sdkModule {
-			v.SDKVersion = module.Version
-		}
-	}
+	return ""
 }

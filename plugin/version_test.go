@@ -4,10 +4,8 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"os"
-	"runtime/debug"
+	"strings"
 	"testing"
-
-	"vault-plugin-secrets-oracle-financials/backend"
 )
 
 func TestVersionWithoutCommitUsesChecksum(t *testing.T) {
@@ -22,29 +20,9 @@ func TestVersionWithoutCommitUsesChecksum(t *testing.T) {
 	}
 }
 
-func TestLinkerValuesOverrideBuildInfo(t *testing.T) {
+func TestVersionNamesTheSDK(t *testing.T) {
 	t.Parallel()
-	info := &debug.BuildInfo{
-		Main:     debug.Module{Version: "v9.9.9"},
-		Deps:     []*debug.Module{{Path: "other", Version: "v7"}, {Path: sdkModule, Version: "v0.25.1"}},
-		Settings: []debug.BuildSetting{{Key: "vcs.revision", Value: "abc"}, {Key: "vcs.time", Value: "2026-01-31T06:00:00Z"}},
-	}
-
-	said := backend.Version{Version: "v1.2.3", Commit: "def"}
-	fill(&said, info)
-	if want := (backend.Version{Version: "v1.2.3", Commit: "def", BuildTime: "2026-01-31T06:00:00Z", SDKVersion: "v0.25.1"}); said != want {
-		t.Errorf("got %+v", said)
-	}
-
-	silent := backend.Version{}
-	fill(&silent, info)
-	if silent.Version != "v9.9.9" || silent.Commit != "abc" {
-		t.Errorf("got %+v", silent)
-	}
-
-	devel := backend.Version{}
-	fill(&devel, &debug.BuildInfo{Main: debug.Module{Version: "(devel)"}})
-	if devel.Version != "" {
-		t.Errorf("a build of no version calls itself %q", devel.Version)
+	if got := Version().SDKVersion; !strings.HasPrefix(got, "v0.") {
+		t.Errorf("got %q, want the version of %s", got, sdkModule)
 	}
 }

@@ -2,12 +2,12 @@ package podtest
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"net/http"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/evidence"
+	"vault-plugin-secrets-oracle-financials/internal/netfail"
 	"vault-plugin-secrets-oracle-financials/internal/netproxy"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
@@ -142,13 +142,12 @@ func (s *session) send(ctx context.Context, q question) (*exchange, error) {
 
 // noAnswer describes a request that failed. It does not quote the error, which may name hosts and addresses.
 func noAnswer(err error) string {
-	_, untrusted := errors.AsType[*tls.CertificateVerificationError](err)
-	switch proxy := netproxy.Explain(err); {
-	case errors.Is(err, context.Canceled):
+	switch cause := netfail.CauseOf(err); {
+	case cause == netfail.Cancelled:
 		return "it was interrupted"
-	case proxy != nil:
-		return proxy.Error()
-	case untrusted:
+	case cause == netfail.Proxy:
+		return netproxy.Explain(err).Error()
+	case cause == netfail.Certificate:
 		return "the server's certificate is not trusted: check the address, or name its authority with --ca-cert"
 	case errors.Is(err, errUnsent):
 		return "no connection could be made: check the address, and HTTPS_PROXY if you need a network proxy"

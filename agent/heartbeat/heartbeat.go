@@ -38,12 +38,9 @@ type Source interface {
 // Run sends the heartbeat until ctx ends. It reads the configuration and the file for each call, so both can change while it runs.
 func Run(ctx context.Context, source Source, client *http.Client, log hclog.Logger) {
 	h := &heartbeat{source: source, client: client, log: log, loggedFaults: map[string]bool{}}
-	for {
-		select {
-		case <-time.After(time.Until(h.sendOrWithhold(ctx, clock.Monotonic()))):
-		case <-ctx.Done():
-			return
-		}
+	for ctx.Err() == nil {
+		next := h.sendOrWithhold(ctx, clock.Monotonic())
+		clock.Sleep(ctx, time.Until(next))
 	}
 }
 

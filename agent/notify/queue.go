@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
+	"vault-plugin-secrets-oracle-financials/internal/retry"
 )
 
 const (
@@ -22,8 +23,6 @@ const (
 	maxLoggedRefusals = 10
 	// maxRetryAfter is the longest time by which a Retry-After header can delay the retry of a message.
 	maxRetryAfter = time.Hour
-	// jitter is the largest fraction by which a delay is randomly shortened. It keeps agents from retrying at the same time.
-	jitter = 0.25
 )
 
 // retryState is the retry state of one receiver. It is immutable. It exists only in memory, so a restart cancels all retry delays.
@@ -193,9 +192,5 @@ func latest(times ...time.Time) time.Time { return slices.MaxFunc(times, time.Ti
 
 // backoff returns the delay after a number of consecutive failures, shortened by jitter. The random argument is from 0 to 1.
 func backoff(failures int, random float64) time.Duration {
-	delay := minRetryDelay
-	for n := 1; n < failures && delay < maxRetryDelay; n++ { // double in a loop, because delay << failures could overflow
-		delay *= 2
-	}
-	return time.Duration(float64(min(delay, maxRetryDelay)) * (1 - jitter*random))
+	return retry.Jittered(retry.Backoff(minRetryDelay, maxRetryDelay, failures), random)
 }

@@ -60,7 +60,7 @@ func (r ReceiverTestResults) Write(w io.Writer, f Format) error {
 	for _, delivery := range r.All {
 		result := "delivered"
 		if !delivery.Delivered {
-			result = "not delivered: " + printableLine(delivery.ErrorMessage)
+			result = "not delivered: " + PrintableLine(delivery.ErrorMessage)
 		}
 		line := fmt.Sprintf("%s (%s): %s", delivery.Receiver, delivery.Type, result)
 		if f == Nagios {

@@ -87,9 +87,9 @@ func (v StatusView) severity() account.Severity {
 // label returns an integration's name in the form that commands accept: NAME, or MOUNT/NAME if there are several mounts.
 func (v StatusView) label(mount, name string) string {
 	if v.severalMounts() && mount != "" {
-		return printableLine(mount + "/" + name)
+		return PrintableLine(mount + "/" + name)
 	}
-	return printableLine(name)
+	return PrintableLine(name)
 }
 
 func (v StatusView) severalMounts() bool {

@@ -3,10 +3,10 @@ package output
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/internal/prose"
 )
 
 // Format is an output format.
@@ -27,15 +27,7 @@ func ParseFormat(name string) (Format, error) {
 	if format := Format(name); slices.Contains(Formats(), format) {
 		return format, nil
 	}
-	return "", fmt.Errorf("--output is %q, but must be %s", name, formatNames())
-}
-
-func formatNames() string {
-	names := make([]string, 0, len(Formats()))
-	for _, format := range Formats() {
-		names = append(names, string(format))
-	}
-	return strings.Join(names[:len(names)-1], ", ") + " or " + names[len(names)-1]
+	return "", fmt.Errorf("--output is %q, but must be %s", name, prose.Or(Formats()))
 }
 
 // The exit codes follow the convention for monitoring plugins.

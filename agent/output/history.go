@@ -28,7 +28,7 @@ func (h History) Write(w io.Writer, format Format, style Style) error {
 		return writeJSON(w, historyDocument{HistorySchema, h})
 	}
 	if len(h.Events) == 0 {
-		_, err := fmt.Fprintf(w, "The engine has no events for %s.\n", printableLine(h.Name))
+		_, err := fmt.Fprintf(w, "The engine has no events for %s.\n", PrintableLine(h.Name))
 		return err
 	}
 
@@ -60,7 +60,7 @@ func eventRow(e estate.Event) row {
 		estate.RolesChange{Added: e.RolesAdded, Removed: e.RolesRemoved}.String(),
 	}
 	for i, cell := range cells {
-		cells[i] = cmp.Or(printableLine(cell), unknownCell)
+		cells[i] = cmp.Or(PrintableLine(cell), unknownCell)
 	}
 	return row{cells: cells}
 }

@@ -133,7 +133,7 @@ func nagiosStatusPrefix(code int) string {
 }
 
 // nagiosText returns text as one printable line. It replaces "|", which Nagios reads as the start of the performance data.
-func nagiosText(text string) string { return strings.ReplaceAll(printableLine(text), "|", "/") }
+func nagiosText(text string) string { return strings.ReplaceAll(PrintableLine(text), "|", "/") }
 
 // nagiosSummaryText returns the text of the summary line: urgent expiries, problems, failed requests and services in trouble.
 func (v StatusView) nagiosSummaryText() string {
@@ -183,9 +183,9 @@ func (v StatusView) urgentNames(n int) string {
 
 func (v StatusView) faultText(f FailedRequest) string {
 	if f.IntegrationName == "" {
-		return printableLine(f.Mount) + ": " + printableLine(f.Message)
+		return PrintableLine(f.Mount) + ": " + PrintableLine(f.Message)
 	}
-	return v.label(f.Mount, f.IntegrationName) + ": " + printableLine(f.Message)
+	return v.label(f.Mount, f.IntegrationName) + ": " + PrintableLine(f.Message)
 }
 
 // perfData returns the performance data: the count of each severity, and the days until each known password expiry.

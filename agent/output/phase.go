@@ -1,8 +1,6 @@
 package output
 
-import (
-	"vault-plugin-secrets-oracle-financials/account"
-)
+import "vault-plugin-secrets-oracle-financials/account"
 
 // DescribePhase describes a rotation phase. It returns "" if no rotation is in progress.
 func DescribePhase(phase account.RotationPhase) string {
@@ -19,5 +17,5 @@ func DescribePhase(phase account.RotationPhase) string {
 		return "it is not known which password is current, and an operator must find out (unresolved)"
 	}
 
-	return printableLine(string(phase))
+	return PrintableLine(string(phase))
 }

@@ -34,7 +34,7 @@ func (v StatusView) names(statuses []estate.Status) string {
 func (v StatusView) troubledServiceNames(limit int) string {
 	var names []string
 	for _, s := range v.TroubledServices {
-		names = append(names, v.label(s.Mount, s.Path())+" "+printableLine(s.State))
+		names = append(names, v.label(s.Mount, s.Path())+" "+PrintableLine(s.State))
 	}
 	return shortList(names, limit)
 }
@@ -57,7 +57,7 @@ type explanationLine struct {
 // format indents the line. It wraps a sentence, and leaves a command in one piece so that it can be pasted.
 func (l explanationLine) format(indent string, style Style) string {
 	if l.command {
-		return indent + "  " + printable(l.text)
+		return indent + "  " + PrintableCommand(l.text)
 	}
 	return Paragraph(l.text, indent, style.Width)
 }

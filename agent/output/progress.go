@@ -59,7 +59,7 @@ func (p *Progress) Erase() {
 }
 
 func (p *Progress) draw(name string) {
-	fmt.Fprint(p.w, "\r\x1b[K"+clip(bar(p.done, p.total, printableLine(name)), max(1, p.width-1)))
+	fmt.Fprint(p.w, "\r\x1b[K"+clip(bar(p.done, p.total, PrintableLine(name)), max(1, p.width-1)))
 }
 
 // bar returns a line such as "[######..................] 3/12 gl-prod".

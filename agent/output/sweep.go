@@ -63,7 +63,7 @@ func (s Sweep) summaryLine(p estate.SweepProgress) string {
 	parts := []string{fmt.Sprintf("%d due", p.Due)}
 	if s.DryRun {
 		parts = append(parts, fmt.Sprintf("%d skipped", p.Skipped))
-		return printableLine(p.Mount) + ": " + strings.Join(parts, ", ") + "; nothing was changed"
+		return PrintableLine(p.Mount) + ": " + strings.Join(parts, ", ") + "; nothing was changed"
 	}
 
 	for _, done := range []struct {
@@ -81,7 +81,7 @@ func (s Sweep) summaryLine(p estate.SweepProgress) string {
 		}
 	}
 
-	return printableLine(p.Mount) + ": " + strings.Join(parts, ", ")
+	return PrintableLine(p.Mount) + ": " + strings.Join(parts, ", ")
 }
 
 // table lists the sweep's actions. Except in a dry run, it omits checks that found no problem.
@@ -100,7 +100,7 @@ func (s Sweep) table(p estate.SweepProgress) table {
 			continue
 		}
 		t.rows = append(t.rows, row{cells: []string{
-			printableLine(r.Name), printableLine(r.Action), printableLine(string(r.State)), printableLine(r.Reason), timeAgoText(r.DueSince, s.StatusAfter.Now),
+			PrintableLine(r.Name), PrintableLine(r.Action), PrintableLine(string(r.State)), PrintableLine(r.Reason), timeAgoText(r.DueSince, s.StatusAfter.Now),
 		}})
 	}
 	return t

@@ -8,31 +8,26 @@ import (
 	"golang.org/x/text/width"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/prose"
 )
 
 // PrintableLine returns text as a single line that is safe to print.
-func PrintableLine(text string) string { return printableLine(text) }
+func PrintableLine(text string) string { return prose.Line(text, ' ') }
 
 // PrintableCommand returns a shell command as a single line that is safe to print. Unlike PrintableLine, it keeps the spaces within quotes.
-func PrintableCommand(text string) string { return printable(text) }
-
-// Paragraph returns text as an indented paragraph that is safe to print, with its timestamps formatted for people. It wraps the text at
-// width columns, unless width is 0.
-func Paragraph(text, indent string, width int) string {
-	return wrap(printableLine(clock.ReadableIn(text)), indent, width)
-}
-
-// printableLine replaces control and format characters with spaces, and collapses white space, so that text becomes a single line.
-func printableLine(text string) string { return strings.Join(strings.Fields(printable(text)), " ") }
-
-// printable replaces line breaks and other control and format characters, including bidirectional marks, with spaces.
-func printable(text string) string {
+func PrintableCommand(text string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.In(r, unicode.Cc, unicode.Cf, unicode.Zl, unicode.Zp) {
 			return ' '
 		}
 		return r
 	}, strings.ToValidUTF8(text, "\uFFFD"))
+}
+
+// Paragraph returns text as an indented paragraph that is safe to print, with its timestamps formatted for people. It wraps the text at
+// width columns, unless width is 0.
+func Paragraph(text, indent string, width int) string {
+	return wrap(PrintableLine(clock.ReadableIn(text)), indent, width)
 }
 
 // displayWidth returns the width of text in terminal columns.

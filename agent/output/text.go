@@ -38,8 +38,8 @@ func (v StatusView) writeEmptyMessage(w io.Writer) error {
 	where := ""
 	mount := estate.DefaultMount
 	if len(v.Mounts) > 0 {
-		where = " in " + printableLine(strings.Join(v.Mounts, ", "))
-		mount = printableLine(v.Mounts[0])
+		where = " in " + PrintableLine(strings.Join(v.Mounts, ", "))
+		mount = PrintableLine(v.Mounts[0])
 	}
 
 	_, err := fmt.Fprintf(w, "There are no integrations%s yet. Add the first one:\n"+
@@ -55,9 +55,9 @@ func (v StatusView) table() table {
 	for _, s := range estate.ByUrgency(v.Statuses) {
 		t.rows = append(t.rows, row{
 			cells: []string{
-				v.label(s.Mount, s.Name), printableLine(string(s.State)), printableLine(string(s.Severity)),
+				v.label(s.Mount, s.Name), PrintableLine(string(s.State)), PrintableLine(string(s.Severity)),
 				expiryCell(s, v.Now), timeAgoText(s.LastSuccess, v.Now), timeUntilText(s.NextCheck, v.Now),
-				printableLine(string(s.Access)), printableLine(s.Username), rotationCell(s, v.Now),
+				PrintableLine(string(s.Access)), PrintableLine(s.Username), rotationCell(s, v.Now),
 				truncatedCellText(s.Owner), truncatedCellText(s.Description),
 			},
 			colour: colourOf(s.Severity),
@@ -79,7 +79,7 @@ func rotationCell(s estate.Status, now time.Time) string {
 }
 
 // truncatedCellText shortens free text such as a description, so that one long value does not widen every row.
-func truncatedCellText(text string) string { return cmp.Or(clip(printableLine(text), 40), unknownCell) }
+func truncatedCellText(text string) string { return cmp.Or(clip(PrintableLine(text), 40), unknownCell) }
 
 func colourOf(severity account.Severity) colour {
 	switch severity {
@@ -99,7 +99,7 @@ func (v StatusView) writeProblems(w io.Writer, style Style) error {
 	var text strings.Builder
 	text.WriteString(v.signerDirectoryProblemsText(style))
 	for _, p := range estate.GroupProblemsByCause(v.Statuses) {
-		fmt.Fprintf(&text, "\n%s\n", printableLine(v.affectedIntegrationsText(p)+": "+verdictText(p[0].State, p[0].Severity, p[0].Reason)))
+		fmt.Fprintf(&text, "\n%s\n", PrintableLine(v.affectedIntegrationsText(p)+": "+verdictText(p[0].State, p[0].Severity, p[0].Reason)))
 		for _, line := range v.explain(p) {
 			fmt.Fprintln(&text, line.format("  ", style))
 		}
@@ -125,7 +125,7 @@ func (v StatusView) writeProblems(w io.Writer, style Style) error {
 func (v StatusView) signerDirectoryProblemsText(style Style) string {
 	var text strings.Builder
 	for _, s := range v.TroubledServices {
-		fmt.Fprintf(&text, "\n%s: %s, %s\n", v.label(s.Mount, s.Path()), printableLine(s.State), s.Severity)
+		fmt.Fprintf(&text, "\n%s: %s, %s\n", v.label(s.Mount, s.Path()), PrintableLine(s.State), s.Severity)
 		fmt.Fprintln(&text, explanationLine{text: s.Message}.format("  ", style))
 		if s.RepairCommand != "" {
 			fmt.Fprintln(&text, explanationLine{text: s.RepairCommand, command: true}.format("  ", style))

@@ -47,7 +47,7 @@ func (f field) format(style Style) string {
 	case text == "":
 		return ""
 	case f.command:
-		text = printable(f.text)
+		text = PrintableCommand(f.text)
 	case style.Colour && f.colour != "":
 		text = string(f.colour) + text + reset
 	}

@@ -2,6 +2,7 @@ package page
 
 import (
 	"bytes"
+	"unicode"
 	"unicode/utf8"
 )
 
@@ -38,16 +39,11 @@ func containsControlChars(page []byte) bool {
 
 // isControlChar reports whether r is a control character other than white space, or changes the direction of text.
 func isControlChar(r rune) bool {
-	switch {
-	case r == '\n', r == '\t', r == '\r':
+	switch r {
+	case '\n', '\t', '\r':
 		return false
-	case r < ' ', r >= 0x7f && r < 0xa0: // the C0 control characters, DEL and the C1 control characters
-		return true
-	case r == 0x061c, r == 0x200e, r == 0x200f: // directional marks
-		return true
-	case r >= 0x202a && r <= 0x202e, r >= 0x2066 && r <= 0x2069: // Unicode's bidirectional embeddings, overrides and isolates
+	case '\u2028', '\u2029', '\ufeff': // the separators of lines and paragraphs, and the byte-order mark
 		return true
 	}
-
-	return r == 0x2028 || r == 0x2029 || r == 0xfeff
+	return unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r)
 }

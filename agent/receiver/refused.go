@@ -7,10 +7,10 @@ import (
 	"net/http"
 	"regexp"
 	"strconv"
-	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/netproxy"
+	"vault-plugin-secrets-oracle-financials/internal/retry"
 )
 
 // RefusedError is the error for an HTTP response other than 2xx, or for a mail server's refusal of a step such as the login.
@@ -92,14 +92,6 @@ func isTransient(status int) bool {
 	return status >= 500
 }
 
-// retryAfter parses the Retry-After header, which holds seconds or a date (RFC 9110, 10.2.3).
 func retryAfter(header http.Header, now time.Time) time.Duration {
-	text := strings.TrimSpace(header.Get("Retry-After"))
-	var wait time.Duration
-	if seconds, err := strconv.ParseUint(text, 10, 32); err == nil {
-		wait = time.Duration(seconds) * time.Second
-	} else if at, err := http.ParseTime(text); err == nil {
-		wait = at.Sub(now)
-	}
-	return min(max(wait, 0), maxRetryAfter)
+	return min(retry.After(header, now), maxRetryAfter)
 }

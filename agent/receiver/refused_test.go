@@ -33,7 +33,7 @@ func TestResponseError(t *testing.T) {
 		"an outage with a date":                   {status: 503, after: "Mon, 23 Nov 2026 02:02:00 GMT", wait: 2 * time.Minute, says: "tries again"},
 		"an outage with a date that is past":      {status: 503, after: "Mon, 23 Nov 2026 01:02:00 GMT", says: "tries again"},
 		"an outage that asks for a year":          {status: 503, after: "31536000", wait: receiver.MaxRetryAfter, says: "tries again"},
-		"an outage that asks for more than fits":  {status: 503, after: "99999999999999999999", says: "tries again"},
+		"an outage that asks for more than fits":  {status: 503, after: "99999999999999999999", wait: receiver.MaxRetryAfter, says: "tries again"},
 		"an outage that asks for a negative time": {status: 503, after: "-5", says: "tries again"},
 		"an outage that writes nonsense":          {status: 503, after: "soon", says: "tries again"},
 		"an internal error may be tried again":    {status: 500, says: "tries again"},

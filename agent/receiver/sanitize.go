@@ -6,6 +6,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"vault-plugin-secrets-oracle-financials/internal/prose"
 )
 
 // Length limits in characters. Longer text is cut, so that receivers do not reject the message. The engine's texts are usually far shorter.
@@ -23,51 +25,20 @@ const (
 	maxDescription = 1000 // the longest description that the engine accepts
 )
 
-// oneLine returns untrusted text as one line of at most limit characters. Control and format characters, such as right-to-left
-// marks and zero-width spaces, could hide or reorder text, and are replaced with U+FFFD.
+// oneLine returns untrusted text as one line of at most limit characters, with U+FFFD for each unprintable one.
 func oneLine(text string, limit int) string {
-	var line []rune
-	space := false
-	for _, r := range text { // invalid UTF-8 yields U+FFFD
-		if unicode.IsSpace(r) {
-			space = len(line) > 0
-			continue
-		}
-
-		if unicode.IsControl(r) || unicode.Is(unicode.Cf, r) {
-			r = unicode.ReplacementChar
-		}
-		if space {
-			line = append(line, ' ')
-			space = false
-		}
-
-		line = append(line, r)
-		if len(line) > limit {
-			return string(line[:limit-1]) + "…"
-		}
-	}
-
-	return string(line)
+	return prose.Shorten(prose.Line(text, unicode.ReplacementChar), limit)
 }
 
 // cleanLines applies oneLine to each line of text, and drops empty lines.
 func cleanLines(text string, limit int) string {
 	var kept []string
-	size := 0
 	for line := range strings.Lines(text) {
-		line = oneLine(line, limit)
-		if line == "" {
-			continue
-		}
-		kept = append(kept, line)
-		size += len(line)
-		if size > limit*utf8.UTFMax {
-			break
+		if line = oneLine(line, limit); line != "" {
+			kept = append(kept, line)
 		}
 	}
-
-	return truncate(strings.Join(kept, "\n"), limit)
+	return prose.Shorten(strings.Join(kept, "\n"), limit)
 }
 
 // safeCommandOrEmpty returns command unchanged, or "" if it is too long or is not one line of visible characters. A command that was cut or
@@ -78,14 +49,6 @@ func safeCommandOrEmpty(command string) string {
 		return ""
 	}
 	return command
-}
-
-// truncate shortens text to limit characters, including a final ellipsis.
-func truncate(text string, limit int) string {
-	if utf8.RuneCountInString(text) <= limit {
-		return text
-	}
-	return string([]rune(text)[:limit-1]) + "…"
 }
 
 // sanitized returns a copy of m whose text is safe to display. Every receiver's format is built from this copy.

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
+	"vault-plugin-secrets-oracle-financials/internal/netfail"
 )
 
 // smtpStep is a stage of an SMTP session. Its value completes the error text "the mail server refused ...".
@@ -79,7 +80,6 @@ func (s *smtpSession) explain(ctx context.Context, err error) error {
 		reply   *textproto.Error
 		garbled textproto.ProtocolError
 		notTLS  tls.RecordHeaderError
-		invalid *tls.CertificateVerificationError
 	)
 	timedOut := errors.Is(err, os.ErrDeadlineExceeded) || errors.Is(ctx.Err(), context.DeadlineExceeded)
 
@@ -100,8 +100,8 @@ func (s *smtpSession) explain(ctx context.Context, err error) error {
 		return transportError(ctx.Err())
 	case errors.As(err, &notTLS) && s.mode == config.TLSImplicit:
 		return errors.New("the mail server does not use TLS from the start on this port: set tls to starttls, or correct the port in smtp_server")
-	case errors.As(err, &invalid):
-		return certificateError(invalid, "smtp_server")
+	case netfail.CauseOf(err) == netfail.Certificate:
+		return certificateError(err, "smtp_server")
 	case errors.As(err, &garbled):
 		return errors.New("the response is not SMTP: check the host and port in smtp_server")
 	case s.step == stepTLS, s.step == stepGreeting && isTLSAlert(err):

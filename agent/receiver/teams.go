@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/prose"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
@@ -65,7 +66,7 @@ type teamsAction struct {
 // drops group members and then shortens the text.
 func encodeTeams(m Message, _ secret.Value, _ time.Time) (payload, error) {
 	for members, textLimit := MaxMembers, maxText; textLimit > 0; members /= 2 {
-		m.Text = truncate(m.Text, textLimit)
+		m.Text = prose.Shorten(m.Text, textLimit)
 		body, err := json.Marshal(newTeamsMessage(m, members))
 		if err != nil {
 			return payload{}, fmt.Errorf("write the message: %w", err)

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"vault-plugin-secrets-oracle-financials/internal/netfail"
 	"vault-plugin-secrets-oracle-financials/internal/netproxy"
 )
 
@@ -49,36 +50,29 @@ func withHandshakeTrace(ctx context.Context) (_ context.Context, explain func(er
 
 // transportError explains why no response arrived. It does not quote err, which may contain the URL or data from the server.
 func transportError(err error) error {
-	var (
-		network     net.Error
-		lookup      *net.DNSError
-		operation   *net.OpError
-		certificate *tls.CertificateVerificationError
-	)
-
-	switch networkProxyErr := netproxy.Explain(err); {
-	case errors.Is(err, context.Canceled):
+	switch netfail.CauseOf(err) {
+	case netfail.Cancelled:
 		return fmt.Errorf("the request was cancelled before a response arrived: %w", context.Canceled)
-	case networkProxyErr != nil:
-		return networkProxyErr
-	case errors.Is(err, context.DeadlineExceeded), errors.As(err, &network) && network.Timeout():
+	case netfail.Proxy:
+		return netproxy.Explain(err)
+	case netfail.Timeout:
 		return fmt.Errorf("it did not respond in time; the agent tries again by itself: %w", context.DeadlineExceeded)
-	case errors.As(err, &certificate):
-		return certificateError(certificate, "its address")
-	case errors.As(err, &lookup):
+	case netfail.Certificate:
+		return certificateError(err, "its address")
+	case netfail.Lookup:
 		return errors.New("its host name cannot be resolved: check the address, and check the name server of this machine")
-	case errors.As(err, &operation) && operation.Op == "dial":
+	case netfail.Dial:
 		return errors.New("cannot connect to it: check its address, and check the firewall")
-	case errors.Is(err, http.ErrSchemeMismatch):
+	case netfail.PlainHTTP:
 		return errors.New("it uses http, but its address begins with https: correct the address")
+	default:
+		return fmt.Errorf("%w, so the receiver may get this notification twice", errConnectionEnded)
 	}
-
-	return fmt.Errorf("%w, so the receiver may get this notification twice", errConnectionEnded)
 }
 
 // certificateError explains why a server's certificate was rejected. The argument setting tells the user where the server's host name is
 // configured, such as "smtp_server".
-func certificateError(err *tls.CertificateVerificationError, setting string) error {
+func certificateError(err error, setting string) error {
 	name, wrongName := errors.AsType[x509.HostnameError](err)
 	invalid, isInvalid := errors.AsType[x509.CertificateInvalidError](err)
 	switch {

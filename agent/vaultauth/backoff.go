@@ -1,6 +1,10 @@
 package vaultauth
 
-import "time"
+import (
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/retry"
+)
 
 // Delays between login attempts.
 const (
@@ -12,7 +16,7 @@ const (
 	// soon as a login file changes. If repeated refusals could lock an AppRole role, the delays in refusals.go apply instead.
 	firstRefusedWait = 2 * time.Minute
 	maxRefusedWait   = 10 * time.Minute
-	// jitter is the largest fraction by which a delay is randomly changed. It keeps agents from retrying at the same time.
+	// jitter is the largest fraction by which the wait after a refused AppRole login is lengthened.
 	jitter = 0.25
 	// minTokenLife keeps a very short TTL from causing a login every second. If a token lasts less than minTokenLife, the agent backs
 	// off before it logs in again.
@@ -21,14 +25,8 @@ const (
 
 // backoff returns the delay after a number of consecutive failures. The random argument must be between 0 and 1.
 func backoff(reason Reason, failures int, random float64) time.Duration {
-	delay := firstWait
-	longest := maxWait
 	if reason == Refused || reason == Unready {
-		delay = firstRefusedWait
-		longest = maxRefusedWait
+		return retry.Jittered(retry.Backoff(firstRefusedWait, maxRefusedWait, failures), random)
 	}
-	for n := 1; n < failures && delay < longest; n++ { // double in a loop, because delay << failures could overflow
-		delay *= 2
-	}
-	return time.Duration(float64(min(delay, longest)) * (1 - jitter*random))
+	return retry.Jittered(retry.Backoff(firstWait, maxWait, failures), random)
 }

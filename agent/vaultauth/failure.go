@@ -11,12 +11,13 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode"
 
 	"github.com/hashicorp/vault/api"
 
 	"vault-plugin-secrets-oracle-financials/client"
+	"vault-plugin-secrets-oracle-financials/internal/netfail"
 	"vault-plugin-secrets-oracle-financials/internal/netproxy"
+	"vault-plugin-secrets-oracle-financials/internal/prose"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
@@ -177,20 +178,22 @@ func isStandby(status int, message string) bool {
 
 // transportFailure converts a network error to a Failure with advice.
 func transportFailure(err error) *Failure {
-	cause := withoutURL(err)
-	text := "cannot connect to Vault (" + oneLine(cause.Error()) + "): check that it is running, and check vault.address (or VAULT_ADDR)"
-	var network net.Error
-	switch proxy := netproxy.Explain(err); {
-	case errors.Is(err, context.Canceled):
+	detail := oneLine(withoutURL(err).Error())
+
+	var text string
+	switch netfail.CauseOf(err) {
+	case netfail.Cancelled:
 		text = "the request to Vault was cancelled before the response arrived"
-	case proxy != nil:
-		text = "cannot connect to Vault, because " + proxy.Error()
-	case errors.Is(err, context.DeadlineExceeded), errors.As(err, &network) && network.Timeout():
+	case netfail.Proxy:
+		text = "cannot connect to Vault, because " + netproxy.Explain(err).Error()
+	case netfail.Timeout:
 		text = "Vault did not respond in time: check whether it is overloaded, and whether this machine can reach it"
-	case strings.Contains(cause.Error(), "server gave HTTP response to HTTPS client"):
+	case netfail.PlainHTTP:
 		text = "Vault uses http at this address, but vault.address (or VAULT_ADDR) begins with https: correct the address"
-	case strings.Contains(cause.Error(), "x509:"):
-		text = "Vault's certificate is not trusted (" + oneLine(cause.Error()) + "): set vault.ca_cert (or VAULT_CACERT) to the certificate of its CA"
+	case netfail.Certificate:
+		text = "Vault's certificate is not trusted (" + detail + "): set vault.ca_cert (or VAULT_CACERT) to the certificate of its CA"
+	default:
+		text = "cannot connect to Vault (" + detail + "): check that it is running, and check vault.address (or VAULT_ADDR)"
 	}
 
 	return &Failure{Reason: Unreachable, Text: text, cause: err}
@@ -204,19 +207,19 @@ func withoutURL(err error) error {
 	return err
 }
 
-// maxMessageBytes limits text that is quoted from Vault.
-const maxMessageBytes = 400
+// maxMessageChars limits text that is quoted from Vault.
+const maxMessageChars = 400
 
-// maxRefusalBytes limits the quoted error text of a request that the engine refused.
-const maxRefusalBytes = 2000
+// maxRefusalChars limits the quoted error text of a request that the engine refused.
+const maxRefusalChars = 2000
 
 // ErrorResponseText returns the messages of an error response as one line. It returns "" for a body that is not JSON, such as a proxy's page.
 func ErrorResponseText(response *api.ResponseError) string { return oneLine(messagesOf(response)) }
 
-// LongErrorResponseText returns the messages of an error response as one line of up to maxRefusalBytes. That is more than ErrorResponseText allows,
+// LongErrorResponseText returns the messages of an error response as one line of up to maxRefusalChars. That is more than ErrorResponseText allows,
 // to leave room for the engine's advice, which may concern several users.
 func LongErrorResponseText(response *api.ResponseError) string {
-	return truncatedLine(messagesOf(response), maxRefusalBytes)
+	return truncatedLine(messagesOf(response), maxRefusalChars)
 }
 
 func messagesOf(response *api.ResponseError) string {
@@ -236,22 +239,18 @@ func messagesOf(response *api.ResponseError) string {
 }
 
 // oneLine joins the lines of untrusted text, removes control characters and truncates the result.
-func oneLine(text string) string { return truncatedLine(text, maxMessageBytes) }
+func oneLine(text string) string { return truncatedLine(text, maxMessageChars) }
 
 func truncatedLine(text string, limit int) string {
-	fields := strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) })
-	line := strings.Join(fields, " ")
-	if len(line) <= limit {
-		return line
-	}
+	line := prose.Line(text, ' ')
+	short := prose.Shorten(line, limit)
 
 	// If the cut falls inside a command in backticks, drop the whole command. A user who ran the truncated command could overwrite a list
 	// with only its first values.
-	line = strings.ToValidUTF8(line[:limit], "")
-	if strings.Count(line, "`")%2 == 1 {
-		line = line[:strings.LastIndex(line, "`")]
+	if short != line && strings.Count(short, "`")%2 == 1 {
+		return short[:strings.LastIndex(short, "`")] + "…"
 	}
-	return line + "…"
+	return short
 }
 
 // messageSuffix formats Vault's message as the suffix of a sentence. It returns "" for an empty message.

@@ -69,7 +69,7 @@ func TestFailedLoginIsExplained(t *testing.T) {
 			vaultError(403, "2 errors occurred:\n\t* permission denied\n\t* and more\n\n"), nil, vaultauth.Refused,
 			"(403 permission denied; and more)",
 		},
-		"a very long message": {vaultError(400, strings.Repeat("long ", 1000)), nil, vaultauth.Refused, "long …): check"},
+		"a very long message": {vaultError(400, strings.Repeat("long ", 1000)), nil, vaultauth.Refused, "long…): check"},
 		"nobody listens": {
 			nil, func(c *config.Vault) { c.Address = "https://127.0.0.1:1" }, vaultauth.Unreachable,
 			"connection refused): check that it is running, and check vault.address (or VAULT_ADDR)",

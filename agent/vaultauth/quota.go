@@ -7,13 +7,13 @@ import (
 	"io"
 	"math/rand/v2"
 	"net/http"
-	"strconv"
 	"sync"
 	"time"
 
 	"github.com/hashicorp/vault/api"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/retry"
 )
 
 // A QuotaError means that a rate limit quota refused a request. Vault did not act on the request, so it can be sent again.
@@ -50,16 +50,11 @@ func quotaError(method string, response *http.Response) error {
 	}
 
 	response.Body = io.NopCloser(bytes.NewReader(body))
-	header := response.Header.Get("Retry-After")
-	if !bytes.Contains(body, []byte(quotaText)) && (method != http.MethodGet || header == "") {
+	isReadWithDelay := method == http.MethodGet && response.Header.Get("Retry-After") != ""
+	if !bytes.Contains(body, []byte(quotaText)) && !isReadWithDelay {
 		return nil
 	}
-	if at, err := http.ParseTime(header); err == nil {
-		return &QuotaError{RetryAfter: max(time.Until(at), 0)}
-	}
-
-	seconds, _ := strconv.ParseUint(header, 10, 31)
-	return &QuotaError{RetryAfter: time.Duration(seconds) * time.Second}
+	return &QuotaError{RetryAfter: retry.After(response.Header, clock.Now())}
 }
 
 const (
@@ -144,10 +139,7 @@ func (p *Pacer) wait(ctx context.Context) bool {
 		if delay > time.Until(deadline) {
 			return false
 		}
-		select {
-		case <-time.After(delay):
-		case <-ctx.Done():
-		}
+		clock.Sleep(ctx, delay)
 	}
 
 	return false
@@ -190,7 +182,7 @@ func (p *Pacer) startOrExtendPause(sent time.Time, retryAfter time.Duration) boo
 			p.gap = min(max(p.gap*3/2, firstGap), maxGap)
 		}
 		if retryAfter == 0 {
-			retryAfter = min(firstPause<<min(p.consecutivePauses, 8), maxPause)
+			retryAfter = retry.Backoff(firstPause, maxPause, p.consecutivePauses+1)
 			retryAfter += rand.N(retryAfter / 4) //nolint:gosec // G404: spreading load needs no cryptographic randomness
 		}
 		p.lastPausedAt = now

@@ -1,6 +1,7 @@
 package vaultauth
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
@@ -10,6 +11,8 @@ import (
 	"os"
 	"path/filepath"
 	"time"
+
+	"github.com/natefinch/atomic"
 )
 
 // The defaults of Vault's user lockout. Five consecutive refused secret IDs, from any client, lock an AppRole role for 15 minutes.
@@ -112,21 +115,7 @@ func (s *refusalStore) write(refused refusals) error {
 	if err := os.MkdirAll(filepath.Dir(s.file), 0o700); err != nil {
 		return err
 	}
-
-	temp, err := os.CreateTemp(filepath.Dir(s.file), filepath.Base(s.file)+".*")
-	if err != nil {
-		return err
-	}
-
-	_, err = temp.Write(raw)
-	if err = errors.Join(err, temp.Close()); err == nil {
-		err = os.Rename(temp.Name(), s.file)
-	}
-
-	if err != nil {
-		return errors.Join(err, os.Remove(temp.Name()))
-	}
-	return nil
+	return atomic.WriteFile(s.file, bytes.NewReader(raw))
 }
 
 // PersistRefusedLoginsIn makes the session record refused logins in dir, so that their count survives a restart. It affects only AppRole,
