@@ -130,7 +130,7 @@ func reasonToWithhold(s estate.Snapshot, interval time.Duration, now time.Time) 
 		return ""
 	}
 	if s.Notifications.SentLogFault != "" {
-		return "the record of sent notifications cannot be stored: check state_dir"
+		return "the record of sent notifications cannot be stored: see the error in this log or on the status page"
 	}
 
 	for _, r := range s.Notifications.Receivers {

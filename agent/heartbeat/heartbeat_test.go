@@ -39,7 +39,7 @@ func TestWithheldWhileDaemonCannotReport(t *testing.T) {
 		"a mount is down": {func(f *fixture) { f.second.Up = false }, []int{0}, "the mount second cannot be read"},
 		"polls stall":     {func(f *fixture) { f.second.ReadAt = time.Now() }, []int{0, 60, 120, 180}, "the mount second was not read for more than 3m6s"},
 		"the disk is full": {
-			func(f *fixture) { f.notifications = &estate.NotifierStatus{SentLogFault: "no space"} }, []int{0}, "check state_dir",
+			func(f *fixture) { f.notifications = &estate.NotifierStatus{SentLogFault: "no space"} }, []int{0}, "cannot be stored",
 		},
 		"a receiver fails": {
 			func(f *fixture) {

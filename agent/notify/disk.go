@@ -31,6 +31,12 @@ const (
 	lockFileName       = "agent.lock"
 )
 
+// maxFileBytes limits the state file, so that reading it cannot exhaust the agent's memory at every start. A file grows by about 0.7 to 1 kB
+// for each problem and receiver, so 50,000 of those fit. At the limit, the agent still fits into the 512 MiB of its Helm chart.
+const maxFileBytes = 48 << 20
+
+var errTooLarge = fmt.Errorf("it is larger than the limit of %d MiB", maxFileBytes>>20)
+
 // lockWait is how long Lock waits for an agent that is still stopping. A script or Kubernetes may start the next one without waiting.
 const lockWait = 2 * time.Second
 
@@ -72,15 +78,31 @@ func (d Dir) Lock(ctx context.Context) (unlock func(), err error) {
 	return func() { _ = lock.Unlock() }, nil
 }
 
-// Read implements Disk.
+// Read implements Disk. It does not read a file of more than maxFileBytes.
 func (d Dir) Read() ([]byte, error) {
+	info, err := os.Stat(d.path(fileName))
+	switch {
+	case err != nil:
+		return nil, err
+	case info.Size() > maxFileBytes:
+		return nil, errTooLarge
+	}
 	return os.ReadFile(d.path(fileName))
 }
 
-// Write implements Disk.
+// Write implements Disk. It refuses data that Read would refuse, so that the next start still has the last state that fitted.
+//
+// It does not use atomic.WriteFile, which would keep a looser mode of the old file, and whose temporary files cannot be told from backups.
 func (d Dir) Write(data []byte) error {
+	if len(data) > maxFileBytes {
+		return errTooLarge
+	}
+	if err := os.MkdirAll(string(d), folderMode); err != nil {
+		return err
+	}
+
 	d.removeStaleTempFiles(clock.Now())
-	temp, err := d.createTemp()
+	temp, err := os.CreateTemp(string(d), fileName+".*"+tempSuffix)
 	if err != nil {
 		return err
 	}
@@ -94,18 +116,6 @@ func (d Dir) Write(data []byte) error {
 		return errors.Join(err, os.Remove(temp.Name()))
 	}
 	return d.sync()
-}
-
-// createTemp creates a temporary file in the folder, and the folder itself if it is missing.
-func (d Dir) createTemp() (*os.File, error) {
-	const pattern = fileName + ".*" + tempSuffix
-	temp, err := os.CreateTemp(string(d), pattern)
-	if errors.Is(err, fs.ErrNotExist) {
-		if err = os.MkdirAll(string(d), folderMode); err == nil {
-			temp, err = os.CreateTemp(string(d), pattern)
-		}
-	}
-	return temp, err
 }
 
 // removeStaleTempFiles removes stale temporary files. It ignores errors, because they must not prevent a write.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -80,6 +81,44 @@ func TestInvalidStateIsSetAsideAndReported(t *testing.T) {
 				t.Errorf("the next start says %q", warning)
 			}
 		})
+	}
+}
+
+// The test is not parallel, because it counts the allocations of the whole process.
+func TestOversizedFileIsSetAsideUnread(t *testing.T) {
+	disk := notify.Dir(t.TempDir())
+	file := filepath.Join(string(disk), "notifications.json")
+	if err := errors.Join(disk.Write(nil), os.Truncate(file, notify.MaxFileBytes+1)); err != nil {
+		t.Fatal(err)
+	}
+
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	_, warning := notify.Load(disk)
+	runtime.ReadMemStats(&after)
+
+	if !strings.Contains(warning, "48 MiB") || !strings.Contains(warning, file+".bad") {
+		t.Errorf("got the warning %q, want the limit and the file's new name", warning)
+	}
+	if allocated := after.TotalAlloc - before.TotalAlloc; allocated > 1<<20 {
+		t.Errorf("allocated %d bytes, want less than 1 MiB", allocated)
+	}
+}
+
+func TestOnlyWhatCanBeReadIsWritten(t *testing.T) {
+	t.Parallel()
+	disk := notify.Dir(t.TempDir())
+	data := make([]byte, notify.MaxFileBytes+1)
+
+	if err := disk.Write(data[:notify.MaxFileBytes]); err != nil {
+		t.Fatalf("at the limit: %v", err)
+	}
+	if err := disk.Write(data); !errors.Is(err, notify.ErrTooLarge) {
+		t.Errorf("past the limit: got %v, want %v", err, notify.ErrTooLarge)
+	}
+
+	if kept, err := disk.Read(); err != nil || len(kept) != notify.MaxFileBytes {
+		t.Errorf("got %d bytes and %v, want the file at the limit", len(kept), err)
 	}
 }
 

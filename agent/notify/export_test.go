@@ -8,6 +8,12 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
+// MaxFileBytes is the size limit of the state file.
+const MaxFileBytes = maxFileBytes
+
+// ErrTooLarge exports errTooLarge.
+var ErrTooLarge = errTooLarge
+
 // Queue is the retry state of one receiver.
 type Queue = retryState
 

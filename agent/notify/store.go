@@ -135,9 +135,15 @@ func (n *Notifier) setStoreFault(err error) {
 	n.writeTracker.fault = ""
 	switch {
 	case err != nil:
+		advice := "check state_dir"
+		if errors.Is(err, errTooLarge) {
+			advice = "give receivers a match or a higher min_severity, or divide them among several agents"
+		}
 		n.writeTracker.fault = fmt.Sprintf("the record of sent notifications cannot be stored, "+
-			"so a restart of the agent may lose or repeat notifications: check state_dir: %v", err)
-		if before == "" {
+			"so a restart of the agent may lose or repeat notifications: %s: %v", advice, err)
+
+		// The size is logged even after another fault, because a state so large may first have seemed to hang the disk.
+		if before == "" || (errors.Is(err, errTooLarge) && before != n.writeTracker.fault) {
 			n.options.Log.Error("failed to save notification state", "error", n.writeTracker.fault)
 		}
 	case before != "":

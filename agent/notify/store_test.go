@@ -50,6 +50,30 @@ func TestHangingDiskDelaysMessagesOnlyBriefly(t *testing.T) {
 	})
 }
 
+func TestOversizedStateIsReportedAndDoesNotStopDelivery(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		disk, from, r := &fakeDisk{fault: notify.ErrTooLarge, slow: 6 * time.Second}, &source{}, &fakeReceiver{began: time.Now()}
+		from.set(integration("a", locked, 2))
+		s := run(t, disk, from, to("a", r))
+
+		advance(time.Hour)
+		s.stop()
+		advance(time.Minute) // lets the last write end
+
+		if n := len(r.messages()); n != 1 {
+			t.Errorf("got %d messages, want 1", n)
+		}
+		fault := s.Snapshot().Notifications.SentLogFault
+		if !strings.Contains(fault, "48 MiB") || !strings.Contains(fault, "min_severity") {
+			t.Errorf("got the fault %q, want the limit and how to get below it", fault)
+		}
+		if n := strings.Count(s.log.String(), "48 MiB"); n != 1 {
+			t.Errorf("logged the limit %d times, want once", n)
+		}
+	})
+}
+
 func TestHangingDiskDoesNotBlockShutdown(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
