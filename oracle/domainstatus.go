@@ -58,22 +58,14 @@ func lockReason(lock object) LockReason {
 		return LockReasonNotKnown
 	}
 
-	switch code {
-	case 0:
-		return LockedByPassword
-	case 1:
-		return LockedByAdministrator
-	case 2:
-		return LockedByReset
-	case 3:
-		return LockedByMFA
-	case 4:
-		return LockedByFederatedMFA
-	case 5:
-		return LockedByDatabaseLogin
-	}
-
-	return LockReasonNotKnown
+	return map[int64]LockReason{
+		0: LockedByPassword,
+		1: LockedByAdministrator,
+		2: LockedByReset,
+		3: LockedByMFA,
+		4: LockedByFederatedMFA,
+		5: LockedByDatabaseLogin,
+	}[code]
 }
 
 // rulesFrom parses a password policy (OCI SDK, identity_domains PasswordPolicy). A zero disables expiry or locking (OCI IAM,
@@ -149,8 +141,7 @@ func loginCount(o object, name string) *int {
 	if !known || value < 0 || value > maxLoginCount {
 		return nil
 	}
-	n := int(value)
-	return &n
+	return new(int(value))
 }
 
 // duration returns an integer member multiplied by unit, or nil if it is missing or out of range.
@@ -159,6 +150,5 @@ func duration(o object, name string, unit time.Duration) *time.Duration {
 	if !known || value < 0 || value > int64(maxDays*day/unit) {
 		return nil
 	}
-	d := time.Duration(value) * unit
-	return &d
+	return new(time.Duration(value) * unit)
 }

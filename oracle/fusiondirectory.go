@@ -1,6 +1,7 @@
 package oracle
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"net/http"
@@ -70,12 +71,7 @@ func roleNames(roles []json.RawMessage, auth credential) []string {
 		}
 
 		role := objectFrom(element)
-		name := role.text("displayName")
-		if name == "" {
-			name = role.text("value")
-		}
-
-		name = sanitize(name, auth)
+		name := sanitize(cmp.Or(role.text("displayName"), role.text("value")), auth)
 		if name != "" {
 			names = append(names, name)
 		}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/keylock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
@@ -33,7 +34,7 @@ type issuedToken struct {
 //
 // Calls for the same OAuth client run one at a time, so that concurrent callers share one login.
 func (c *Client) tokenFor(ctx context.Context, directory Directory) (credential, LoginResult, Answer) {
-	done, err := c.tokens.lockFetch(ctx, directory)
+	done, err := c.tokens.logins.Lock(ctx, cacheKeyOf(directory))
 	if err != nil {
 		return credential{}, LoginUnproved, Answer{
 			Outcome:  Timeout,
@@ -160,17 +161,22 @@ const (
 type directoryTokenCache struct {
 	mu    sync.Mutex
 	slots map[tokenCacheKey]*tokenSlot
+
+	logins keylock.Locks[tokenCacheKey] // held from a login until its token is cached
 }
 
 // A tokenCacheKey identifies an OAuth client in the token cache. It omits the client secret, because a map key could be printed.
 type tokenCacheKey struct{ url, clientID, caCert string }
 
+func cacheKeyOf(d Directory) tokenCacheKey {
+	return tokenCacheKey{d.Endpoint.ServerURL, d.Login.Username, d.Endpoint.CACert}
+}
+
 // A tokenSlot is the cache entry of one OAuth client.
 type tokenSlot struct {
-	loginLock    chan struct{} // held during a login
-	clientSecret secret.Value  // the client secret that obtained the token
-	token        secret.Value  // zero if no token is cached
-	usableUntil  time.Time     // when to stop using the token
+	clientSecret secret.Value // the client secret that obtained the token
+	token        secret.Value // zero if no token is cached
+	usableUntil  time.Time    // when to stop using the token
 	issued       time.Time
 }
 
@@ -218,19 +224,6 @@ func (t *directoryTokenCache) drop(directory Directory, refused secret.Value) {
 	}
 }
 
-// lockFetch lets one caller at a time request a token for the directory. The caller must call done after caching the token.
-func (t *directoryTokenCache) lockFetch(ctx context.Context, directory Directory) (done func(), err error) {
-	t.mu.Lock()
-	lock := t.slot(directory).loginLock
-	t.mu.Unlock()
-	select {
-	case lock <- struct{}{}:
-		return func() { <-lock }, nil
-	case <-ctx.Done():
-		return nil, context.Cause(ctx)
-	}
-}
-
 func (t *directoryTokenCache) forget() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -240,13 +233,13 @@ func (t *directoryTokenCache) forget() {
 // slot returns the directory's cache entry, creating it if necessary. If the cache is full, it is cleared first, so every directory
 // has to log in again. The caller must hold t.mu.
 func (t *directoryTokenCache) slot(directory Directory) *tokenSlot {
-	key := tokenCacheKey{directory.Endpoint.ServerURL, directory.Login.Username, directory.Endpoint.CACert}
+	key := cacheKeyOf(directory)
 	slot, found := t.slots[key]
 	if !found {
 		if t.slots == nil || len(t.slots) >= maxTokens {
 			t.slots = map[tokenCacheKey]*tokenSlot{}
 		}
-		slot = &tokenSlot{loginLock: make(chan struct{}, 1)}
+		slot = &tokenSlot{}
 		t.slots[key] = slot
 	}
 	return slot

@@ -56,10 +56,7 @@ func (p *planner) entryForAnnouncement(i Incident, baseID string) SentIncident {
 	e.ServerURL = i.ServerURL
 	e.About = i.About
 	e.LastMemberOnsetAt = cmp.Or(i.LastMemberOnsetAt, p.reasonBeganAt(i))
-	e.Since = i.Since
-	if e.Since.IsZero() {
-		e.Since = p.now
-	}
+	e.Since = cmp.Or(i.Since, p.now)
 	e.Members = nil
 	e.AnnouncedMembers = nil
 	e.ExpiryDate = ""
@@ -111,7 +108,7 @@ func (p *planner) messageIDPrefix(i Incident) string {
 
 // messageOf returns a message about an incident. It lists at most receiver.MaxMembers members, and counts all.
 func messageOf(i Incident, kind receiver.MessageKind, id, thread string, now time.Time) receiver.Message {
-	m := receiver.Message{
+	return receiver.Message{
 		ID:                   id,
 		Thread:               thread,
 		ProblemKey:           i.Key,
@@ -122,7 +119,7 @@ func messageOf(i Incident, kind receiver.MessageKind, id, thread string, now tim
 		Text:                 i.Text,
 		RepairCommand:        i.RepairCommand,
 		Time:                 now,
-		Since:                i.Since,
+		Since:                cmp.Or(i.Since, now),
 		Mount:                i.Mount,
 		Name:                 i.Name,
 		State:                i.State,
@@ -135,8 +132,4 @@ func messageOf(i Incident, kind receiver.MessageKind, id, thread string, now tim
 		GroupMembers:         listedMembers(i.Members),
 		MemberCount:          len(i.Members),
 	}
-	if m.Since.IsZero() {
-		m.Since = now
-	}
-	return m
 }

@@ -162,9 +162,7 @@ func (n *Notifier) deliverMessage(ctx context.Context, to Destination, m receive
 func waitForWake(ctx context.Context, wake <-chan struct{}, wait time.Duration) {
 	var over <-chan time.Time
 	if wait > 0 {
-		timer := time.NewTimer(wait)
-		defer timer.Stop()
-		over = timer.C
+		over = time.After(wait)
 	}
 
 	select {

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
@@ -307,5 +306,3 @@ func inDays(days int) string {
 	}
 	return fmt.Sprintf("within %d days", days)
 }
-
-func timestampText(at time.Time) string { return at.UTC().Format(time.RFC3339) }

@@ -7,6 +7,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
@@ -110,7 +111,7 @@ func expiryAdvice(s estate.Status, now time.Time) (text, action string) {
 		return s.Message, s.RepairCommand
 	case s.RotatesInTime(now): // nobody needs to act yet
 		return "Applications lose access if the next rotation fails. " + renewal.ExpiryText() + " Vault is due to rotate it on " +
-			timestampText(*s.NextRotation) + ".", ""
+			clock.Stamp(*s.NextRotation) + ".", ""
 	case s.Reason == account.ReasonExpiring && s.Message != "": // the engine already gives the advice
 		return s.Message, s.RepairCommand
 	case s.ApplicationsFollowRotations() && !s.NeedsNoRepair() && s.RepairCommand != "":

@@ -6,6 +6,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // addSigners adds an incident for each failing signer and returns the signers' names. Integrations that fail because of a signer do
@@ -71,7 +72,7 @@ func (f *Findings) signerIncident(key string, signer estate.Signer, severity acc
 			incident.Reason = string(account.ReasonCertificateExpiring)
 		}
 		if signer.DisplayState(now) != estate.SignerCertificateExpiring {
-			incident.Text += " Its certificate expires on " + timestampText(*signer.CertificateExpiry()) + "."
+			incident.Text += " Its certificate expires on " + clock.Stamp(*signer.CertificateExpiry()) + "."
 		}
 	}
 	return incident

@@ -2,13 +2,13 @@ package notify
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // stateProvesRecovery reports whether the current state is evidence that a problem with the earlier state is over. The states "limited" and
@@ -187,7 +187,7 @@ func (p *planner) recoveryText(subjects []string, e SentIncident) string {
 func expirySentence(first PasswordDates, subjects int, e SentIncident) string {
 	// If the state was "ok", e.Since is not the start of the problem, so it cannot show whether the password was set after that start.
 	isNew := first.SetAt.After(e.Since) && e.State != string(account.StateOK)
-	date := timestampText(first.Expiry) + account.OrEarlierSuffix(first.DatesAssumed)
+	date := clock.Stamp(first.Expiry) + account.OrEarlierSuffix(first.DatesAssumed)
 
 	switch {
 	case subjects > 1:
@@ -265,7 +265,7 @@ func (p *planner) stateCountsText(subjects []string) string {
 	}
 
 	var list []string
-	for _, state := range slices.Sorted(maps.Keys(counts)) {
+	for _, state := range sortedKeys(counts) {
 		list = append(list, fmt.Sprintf("%d %s", counts[state], withSpaces(state)))
 	}
 	return strings.Join(list, ", ")

@@ -100,13 +100,9 @@ func withoutDropped(pending []receiver.Message, dropped []bool) []receiver.Messa
 	return remaining
 }
 
-// replaces reports whether m makes an older pending message obsolete. The end of a problem does not replace the problem's unsent
-// announcement, because the receiver should still learn that there was a problem.
+// replaces reports whether m makes an older pending message with the same key obsolete. The end of a problem does not replace the
+// problem's unsent announcement, because the receiver should still learn that there was a problem.
 func replaces(m, older receiver.Message) bool {
-	if m.ProblemKey != older.ProblemKey {
-		return false
-	}
-
 	switch m.Kind {
 	case receiver.Trouble:
 		return true

@@ -80,9 +80,7 @@ func (n *Notifier) backlog(name string) Backlog {
 	}
 
 	for _, m := range pending {
-		if backlog.Since.IsZero() || m.Time.Before(backlog.Since) {
-			backlog.Since = m.Time
-		}
+		backlog.Since = earliest(backlog.Since, m.Time)
 	}
 	return backlog
 }

@@ -5,6 +5,8 @@ import (
 	"io"
 	"strings"
 	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // NotifyTestSchema identifies the JSON format of ReceiverTestResults.
@@ -49,7 +51,7 @@ func (r ReceiverTestResults) Write(w io.Writer, f Format) error {
 			Schema    string               `json:"schema"`
 			Generated string               `json:"generated_time"`
 			Receivers []ReceiverTestResult `json:"receivers"`
-		}{NotifyTestSchema, formatRFC3339(r.Now), r.All})
+		}{NotifyTestSchema, clock.Stamp(r.Now), r.All})
 	}
 
 	var text strings.Builder

@@ -4,10 +4,10 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // These names identify the JSON formats. A format may gain fields, but its existing fields never change.
@@ -36,20 +36,17 @@ type sharedProblemDocument struct {
 }
 
 func (v StatusView) writeJSON(w io.Writer) error {
-	document := statusDocument{
-		Schema:          StatusSchema,
-		Generated:       formatRFC3339(v.Now),
-		Integrations:    []map[string]json.RawMessage{},
-		Faults:          v.Faults,
-		ServiceProblems: v.TroubledServices,
+	integrations, err := integrationDocuments(v.Statuses)
+	if err != nil {
+		return err
 	}
 
-	for _, status := range v.Statuses {
-		integration, err := jsonFields(status)
-		if err != nil {
-			return err
-		}
-		document.Integrations = append(document.Integrations, integration)
+	document := statusDocument{
+		Schema:          StatusSchema,
+		Generated:       clock.Stamp(v.Now),
+		Integrations:    integrations,
+		Faults:          v.Faults,
+		ServiceProblems: v.TroubledServices,
 	}
 
 	// Only problems that several integrations share are listed apart.
@@ -75,21 +72,20 @@ func (v StatusView) writeJSON(w io.Writer) error {
 	return writeJSON(w, document)
 }
 
-// jsonFields returns the fields of the engine's raw JSON, plus mount and name.
-func jsonFields(s estate.Status) (map[string]json.RawMessage, error) {
-	fields := map[string]json.RawMessage{}
-	if err := json.Unmarshal(s.Raw, &fields); err != nil {
-		return nil, fmt.Errorf("write the status of %s/%s: %w", s.Mount, s.Name, err)
-	}
-
-	for field, value := range map[string]string{"mount": s.Mount, "name": s.Name} {
-		text, err := json.Marshal(value)
-		if err != nil {
-			return nil, err
+// integrationDocuments returns for each status the fields of the engine's raw JSON, plus mount and name.
+func integrationDocuments(statuses []estate.Status) ([]map[string]json.RawMessage, error) {
+	documents := []map[string]json.RawMessage{}
+	for _, s := range statuses {
+		fields := map[string]json.RawMessage{}
+		if err := json.Unmarshal(s.Raw, &fields); err != nil {
+			return nil, fmt.Errorf("write the status of %s/%s: %w", s.Mount, s.Name, err)
 		}
-		fields[field] = text
+
+		fields["mount"], _ = json.Marshal(s.Mount) // a string can always be encoded
+		fields["name"], _ = json.Marshal(s.Name)
+		documents = append(documents, fields)
 	}
-	return fields, nil
+	return documents, nil
 }
 
 func writeJSON(w io.Writer, document any) error {
@@ -98,5 +94,3 @@ func writeJSON(w io.Writer, document any) error {
 	encoder.SetIndent("", "  ")
 	return encoder.Encode(document)
 }
-
-func formatRFC3339(t time.Time) string { return t.UTC().Format(time.RFC3339) }

@@ -1,6 +1,7 @@
 package output
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
@@ -125,11 +126,7 @@ func WriteNagiosFault(w io.Writer, sentence string) error {
 
 func nagiosStatusPrefix(code int) string {
 	words := map[int]string{ExitOK: "OK", ExitWarning: "WARNING", ExitCritical: "CRITICAL"}
-	word, known := words[code]
-	if !known {
-		word = "UNKNOWN"
-	}
-	return "ORACLE-FINANCIALS " + word
+	return "ORACLE-FINANCIALS " + cmp.Or(words[code], "UNKNOWN")
 }
 
 // nagiosText returns text as one printable line. It replaces "|", which Nagios reads as the start of the performance data.

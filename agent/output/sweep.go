@@ -9,6 +9,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // Sweep holds the results of a sweep or dry run, and the statuses after it.
@@ -141,23 +142,20 @@ type sweptIntegration struct {
 }
 
 func (s Sweep) writeJSON(w io.Writer) error {
+	integrations, err := integrationDocuments(s.StatusAfter.Statuses)
+	if err != nil {
+		return err
+	}
+
 	document := sweepDocument{
 		Schema:          SweepSchema,
-		Generated:       formatRFC3339(s.StatusAfter.Now),
+		Generated:       clock.Stamp(s.StatusAfter.Now),
 		DryRun:          s.DryRun,
 		Mounts:          []sweptMount{},
 		Faults:          s.StatusAfter.Faults,
 		Severity:        s.StatusAfter.severity(),
-		Integrations:    []map[string]json.RawMessage{},
+		Integrations:    integrations,
 		ServiceProblems: s.StatusAfter.TroubledServices,
-	}
-
-	for _, status := range s.StatusAfter.Statuses {
-		integration, err := jsonFields(status)
-		if err != nil {
-			return err
-		}
-		document.Integrations = append(document.Integrations, integration)
 	}
 
 	for _, progress := range s.Progresses {
@@ -165,7 +163,7 @@ func (s Sweep) writeJSON(w io.Writer) error {
 		for _, r := range progress.Results {
 			swept := sweptIntegration{Name: r.Name, Action: r.Action, State: r.State, Reason: r.Reason}
 			if r.DueSince != nil {
-				swept.DueSince = formatRFC3339(*r.DueSince)
+				swept.DueSince = clock.Stamp(*r.DueSince)
 			}
 			mount.Results = append(mount.Results, swept)
 		}

@@ -105,10 +105,5 @@ func (t table) isOptional(column int) bool {
 }
 
 func (t table) columnHasValues(column int) bool {
-	for _, r := range t.rows {
-		if r.cells[column] != "" && r.cells[column] != unknownCell {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(t.rows, func(r row) bool { return r.cells[column] != "" && r.cells[column] != unknownCell })
 }

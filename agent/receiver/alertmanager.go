@@ -2,8 +2,6 @@ package receiver
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
 	"maps"
 	"net/url"
 	"strings"
@@ -70,7 +68,7 @@ func (a *alertmanager) Send(ctx context.Context, m Message) error {
 	a.mu.Unlock()
 
 	err := a.sendWithEncoder(ctx, m, func(m Message, _ secret.Value, now time.Time) (payload, error) {
-		return encodeAlerts(alertsForMessage(m, firingSeverity, now))
+		return jsonPayload(alertsForMessage(m, firingSeverity, now))
 	})
 	if err != nil {
 		return err
@@ -106,7 +104,7 @@ func (a *alertmanager) Refresh(ctx context.Context, messages []Message) error {
 		for _, m := range messages {
 			all = append(all, alertsForMessage(m.sanitized(), firingSeverity[m.ProblemKey], now)...)
 		}
-		return encodeAlerts(all)
+		return jsonPayload(all)
 	})
 	if err != nil {
 		return err
@@ -121,14 +119,6 @@ func (a *alertmanager) Refresh(ctx context.Context, messages []Message) error {
 		}
 	}
 	return nil
-}
-
-func encodeAlerts(all []alert) (payload, error) {
-	body, err := json.Marshal(all)
-	if err != nil {
-		return payload{}, fmt.Errorf("write the alerts: %w", err)
-	}
-	return payload{body: body, header: map[string]string{"Content-Type": "application/json; charset=utf-8"}}, nil
 }
 
 // alertsForMessage converts m to Alertmanager alerts. If the problem already has a firing alert with another severity, the result includes

@@ -1,12 +1,11 @@
 package receiver
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
-	"encoding/json"
 	"errors"
-	"fmt"
 	"strings"
 	"time"
 
@@ -112,26 +111,19 @@ func encodePagerDuty(m Message, key secret.Value, alert string) (payload, error)
 		out.Payload = newPagerDutyPayload(m)
 	}
 
-	body, err := json.Marshal(out)
-	if err != nil {
-		return payload{}, fmt.Errorf("write the event: %w", err)
-	}
-	return payload{body: body, header: map[string]string{"Content-Type": "application/json; charset=utf-8"}}, nil
+	return jsonPayload(out)
 }
 
 func newPagerDutyPayload(m Message) *pagerDutyPayload {
 	p := pagerDutyPayload{
 		Summary:   m.heading(),
-		Source:    m.mountAndName(),
+		Source:    cmp.Or(m.mountAndName(), "oracle-financials-agent"),
 		Severity:  m.pagerDutySeverity(),
 		Timestamp: rfc3339(m.Time),
 		Component: m.Name,
 		Group:     m.Mount,
 		Class:     m.Reason,
 		Details:   map[string]any{"message": m.textWithReadableTimes()},
-	}
-	if p.Source == "" {
-		p.Source = "oracle-financials-agent"
 	}
 
 	for name, value := range m.details() {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -19,6 +20,15 @@ import (
 type payload struct {
 	body   []byte
 	header map[string]string
+}
+
+// jsonPayload returns a payload with document as its JSON body.
+func jsonPayload(document any) (payload, error) {
+	body, err := json.Marshal(document)
+	if err != nil {
+		return payload{}, fmt.Errorf("write the message: %w", err)
+	}
+	return payload{body: body, header: map[string]string{"Content-Type": "application/json; charset=utf-8"}}, nil
 }
 
 // requestFormat describes the requests for one type of receiver.

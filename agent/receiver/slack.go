@@ -1,8 +1,6 @@
 package receiver
 
 import (
-	"encoding/json"
-	"fmt"
 	"html"
 	"slices"
 	"strings"
@@ -63,11 +61,7 @@ func encodeSlack(m Message, _ secret.Value, _ time.Time) (payload, error) {
 		blocks = append(blocks, slackSection(slackLink(m.Link, "Open the status page")))
 	}
 
-	body, err := json.Marshal(slackMessage{Text: slackEscaped(m.heading()+"\n"+m.textWithReadableTimes(), slackMaxTextChars), Blocks: blocks})
-	if err != nil {
-		return payload{}, fmt.Errorf("write the message: %w", err)
-	}
-	return payload{body: body, header: map[string]string{"Content-Type": "application/json; charset=utf-8"}}, nil
+	return jsonPayload(slackMessage{Text: slackEscaped(m.heading()+"\n"+m.textWithReadableTimes(), slackMaxTextChars), Blocks: blocks})
 }
 
 // slackTable returns a section with a field for each fact. A field is plain text unless its fact allows markup.

@@ -1,9 +1,7 @@
 package receiver
 
 import (
-	"encoding/json"
 	"errors"
-	"fmt"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -67,12 +65,9 @@ type teamsAction struct {
 func encodeTeams(m Message, _ secret.Value, _ time.Time) (payload, error) {
 	for members, textLimit := MaxMembers, maxText; textLimit > 0; members /= 2 {
 		m.Text = prose.Shorten(m.Text, textLimit)
-		body, err := json.Marshal(newTeamsMessage(m, members))
-		if err != nil {
-			return payload{}, fmt.Errorf("write the message: %w", err)
-		}
-		if len(body) <= teamsLimit {
-			return payload{body: body, header: map[string]string{"Content-Type": "application/json; charset=utf-8"}}, nil
+		p, err := jsonPayload(newTeamsMessage(m, members))
+		if err != nil || len(p.body) <= teamsLimit {
+			return p, err
 		}
 		if members == 0 {
 			textLimit /= 2

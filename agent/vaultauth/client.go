@@ -79,7 +79,11 @@ func newClient(cfg config.Vault, openBao bool, wrap func(http.RoundTripper) http
 	}
 
 	// Wrap the transport last, because api.NewClient requires an *http.Transport.
-	settings.HttpClient.Transport = sizeLimitTransport{next: wrapped(transport, wrap), maxBodyBytes: maxResponseBytes}
+	var next http.RoundTripper = transport
+	if wrap != nil {
+		next = wrap(next)
+	}
+	settings.HttpClient.Transport = sizeLimitTransport{next}
 	client.ClearToken()
 	client.SetWrappingLookupFunc(func(string, string) string { return "" }) // ignore VAULT_WRAP_TTL, which would wrap every response
 	if cfg.Namespace != "" {
@@ -95,13 +99,6 @@ func redactURLError(err error, variables string) error {
 		return fmt.Errorf("%s is not a valid URL: %s", variables, netproxy.EncodingAdvice)
 	}
 	return err
-}
-
-func wrapped(transport http.RoundTripper, wrap func(http.RoundTripper) http.RoundTripper) http.RoundTripper {
-	if wrap == nil {
-		return transport
-	}
-	return wrap(transport)
 }
 
 // certificateLoader returns a callback that rereads the client certificate at every TLS handshake, to pick up replaced files.

@@ -40,7 +40,7 @@ type TokenFacts struct {
 func (f TokenFacts) token(now time.Time) (token, method) {
 	held := token{value: secret.New("hvs.some"), renewable: f.Renewable, initialTTLSeconds: f.Lifetime}
 	if f.Left != 0 {
-		held.expiry, held.expires = now.Add(f.Left), true
+		held.expiry = now.Add(f.Left)
 	}
 	return held, method{usesSuppliedToken: f.External, renewedElsewhere: f.RenewedElsewhere}
 }
@@ -68,7 +68,7 @@ func AfterLookup(now time.Time, facts TokenFacts, seconds int) TokenFacts {
 	held, _ := facts.token(now)
 	facts.Left = 0
 	held = held.withTTL(now, seconds)
-	if held.expires {
+	if held.expires() {
 		facts.Left = held.expiry.Sub(now)
 	}
 	return facts

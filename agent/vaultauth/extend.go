@@ -15,7 +15,7 @@ func (s *Session) ExtendOrReportExpiry(ctx context.Context, d time.Duration) tim
 	if canLogInAgain || current.renewedElsewhere(s.method) {
 		return time.Time{}
 	}
-	if !current.expires || time.Until(current.expiry) >= d {
+	if !current.expires() || time.Until(current.expiry) >= d {
 		return time.Time{}
 	}
 	if !current.renewable {

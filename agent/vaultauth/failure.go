@@ -83,12 +83,18 @@ func AsOutage(err error) *Failure {
 // MayBeAuditFailure reports whether err may mean that no audit device could record a request or its response. This is only a guess, because
 // Vault gives the same answer for some other internal errors.
 func MayBeAuditFailure(err error) bool {
-	var response *api.ResponseError
-	if !errors.As(err, &response) || response.StatusCode != http.StatusInternalServerError {
-		return false
+	message, failed := messageOfStatus(err, http.StatusInternalServerError)
+	message = strings.ToLower(message)
+	return failed && (message == "internal error" || strings.Contains(message, "failed to audit"))
+}
+
+// messageOfStatus reports whether err is a response with this status, and if so returns Vault's message.
+func messageOfStatus(err error, status int) (message string, ok bool) {
+	response, ok := errors.AsType[*api.ResponseError](err)
+	if !ok || response.StatusCode != status {
+		return "", false
 	}
-	message := strings.ToLower(ErrorResponseText(response))
-	return message == "internal error" || strings.Contains(message, "failed to audit")
+	return ErrorResponseText(response), true
 }
 
 // AuditAdvice explains an error for which MayBeAuditFailure is true.
@@ -98,8 +104,8 @@ const AuditAdvice = "usually no audit device could record the request or the res
 // failureFromStatus500 returns a Failure if Vault answered a login or a token renewal with 500, and nil otherwise. That status says nothing about
 // the credentials or the token.
 func failureFromStatus500(err error) *Failure {
-	var response *api.ResponseError
-	if !errors.As(err, &response) || response.StatusCode != http.StatusInternalServerError {
+	message, failed := messageOfStatus(err, http.StatusInternalServerError)
+	if !failed {
 		return nil
 	}
 
@@ -110,7 +116,7 @@ func failureFromStatus500(err error) *Failure {
 
 	return &Failure{
 		Reason: Unreachable,
-		Text:   "Vault returned 500" + messageSuffix(ErrorResponseText(response)) + ": " + advice,
+		Text:   "Vault returned 500" + messageSuffix(message) + ": " + advice,
 		cause:  err,
 	}
 }

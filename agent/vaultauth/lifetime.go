@@ -37,7 +37,7 @@ func (t token) nextAction(now time.Time, m method, random float64) (tokenAction,
 		return now.Add(time.Duration(float64(left) * (from + (to-from)*random)))
 	}
 	switch {
-	case !t.expires:
+	case !t.expires():
 		return actionNone, time.Time{}
 	case t.renewedElsewhere(m):
 		return actionLookup, now.Add(max(time.Duration(float64(left)*lookupAt), minLookupInterval))
@@ -54,20 +54,18 @@ func (t token) renewedElsewhere(m method) bool { return m.renewedElsewhere || t.
 
 // afterRenewal returns the token updated with the TTL that a renewal granted.
 func (t token) afterRenewal(now time.Time, seconds int) token {
-	if seconds > 0 {
-		t.expiry = now.Add(time.Duration(seconds) * time.Second)
-	}
+	t = t.withTTL(now, seconds)
 	if float64(seconds) < minRenewalRatio*float64(t.initialTTLSeconds) {
 		t.renewable = false
 	}
 	return t
 }
 
-// withTTL returns the token with its expiry updated from a lookup. It ignores a TTL of 0, which is ambiguous: the token either never
+// withTTL returns the token with the expiry that a TTL gives it. It ignores a TTL of 0, which is ambiguous: the token either never
 // expires or has less than a second left.
 func (t token) withTTL(now time.Time, seconds int) token {
 	if seconds > 0 {
-		t.expiry, t.expires = expiryAfter(now, seconds)
+		t.expiry = now.Add(time.Duration(seconds) * time.Second)
 	}
 	return t
 }

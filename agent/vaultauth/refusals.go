@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/natefinch/atomic"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // The defaults of Vault's user lockout. Five consecutive refused secret IDs, from any client, lock an AppRole role for 15 minutes.
@@ -140,14 +142,13 @@ func (s *Session) checkLockout(now time.Time, hash string) *Failure {
 		return nil
 	}
 
-	stamp := func(at time.Time) string { return at.UTC().Format(time.RFC3339) }
 	text := fmt.Sprintf("Vault rejected %d logins in a row with the method %s, the last at %s. "+
 		"Five lock the role for all its users, so the agent waits until %s before the next one: %s",
-		refused.InARow, s.method.name, stamp(refused.Last), stamp(until), s.method.refusedAdvice)
+		refused.InARow, s.method.name, clock.Stamp(refused.Last), clock.Stamp(until), s.method.refusedAdvice)
 	if refused.CredentialHash == hash { // the credential is the one that was refused
 		text = fmt.Sprintf("Vault rejected this login with the method %s at %s. "+
 			"Failed logins lock the role for all its users, so the agent does not repeat it before %s: %s",
-			s.method.name, stamp(refused.Last), stamp(until), s.method.refusedAdvice)
+			s.method.name, clock.Stamp(refused.Last), clock.Stamp(until), s.method.refusedAdvice)
 	}
 
 	if s.refusedLogins.file != "" {

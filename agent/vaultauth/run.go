@@ -93,30 +93,20 @@ func (s *Session) logFailure(ctx context.Context, err error, lastError string) s
 func (s *Session) logLogin() {
 	current := s.currentToken()
 	args := []any{"method", string(s.method.name), "renewed", current.renewable && !current.renewedElsewhere(s.method)}
-	if current.expires {
-		args = append(args, "expires", current.expiry.UTC().Format(time.RFC3339))
+	if current.expires() {
+		args = append(args, "expires", clock.Stamp(current.expiry))
 	}
 	s.log.Info("logged in to Vault", args...)
 }
 
 // waitUnlessFilesChange waits for delay, or until a credential file changes.
 func (s *Session) waitUnlessFilesChange(ctx context.Context, delay time.Duration, hash [sha256.Size]byte) {
-	timer := time.NewTimer(delay)
-	defer timer.Stop()
+	ctx, cancel := context.WithTimeout(ctx, delay)
+	defer cancel()
 
-	poll := time.NewTicker(pollEvery)
-	defer poll.Stop()
-
-	for {
-		select {
-		case <-ctx.Done():
+	for clock.Sleep(ctx, pollEvery) {
+		if s.hashFiles() != hash {
 			return
-		case <-timer.C:
-			return
-		case <-poll.C:
-			if s.hashFiles() != hash {
-				return
-			}
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package vaultauth
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -45,9 +46,8 @@ type token struct {
 	value             secret.Value // zero if a Vault Agent or Vault Proxy adds its own token
 	loginAt           time.Time
 	renewable         bool
-	initialTTLSeconds int // TTL in seconds at the login, or 0 if unlimited or unknown
-	expiry            time.Time
-	expires           bool
+	initialTTLSeconds int       // TTL in seconds at the login, or 0 if unlimited or unknown
+	expiry            time.Time // zero if the token never expires, or that is unknown
 }
 
 var errNoLogin = &Failure{Reason: Unready, Text: "the agent has not logged in to Vault yet: wait, or check its log"}
@@ -111,16 +111,17 @@ func (s *Session) Client() (*api.Client, error) {
 	return s.client, nil
 }
 
-func (t *token) expired(now time.Time) bool { return t.expires && !now.Before(t.expiry) }
+func (t token) expires() bool { return !t.expiry.IsZero() }
+
+func (t token) expired(now time.Time) bool { return t.expires() && !now.Before(t.expiry) }
 
 // Expiry returns the expiry time of the current token, if it is known.
 func (s *Session) Expiry() (at time.Time, known bool) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.token == nil {
+	current := s.currentToken()
+	if current == nil {
 		return time.Time{}, false
 	}
-	return s.token.expiry, s.token.expires
+	return current.expiry, current.expires()
 }
 
 // ReportForbidden tells the session that Vault answered 403. Run then checks whether the token is still valid.
@@ -169,18 +170,17 @@ func (s *Session) Login(ctx context.Context) error {
 		s.saveRefusals(refusals{}) // a successful login also resets Vault's count of failed logins
 	}
 
-	current := &token{
+	current := token{
 		value:             secret.New(response.Auth.ClientToken),
 		loginAt:           now,
 		renewable:         response.Auth.Renewable,
 		initialTTLSeconds: response.Auth.LeaseDuration,
-	}
-	current.expiry, current.expires = expiryAfter(now, current.initialTTLSeconds)
+	}.withTTL(now, response.Auth.LeaseDuration)
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	s.token = current
+	s.token = &current
 	s.noTokenErr = nil
 	s.client.SetToken(current.value.Reveal())
 	return nil
@@ -216,11 +216,8 @@ func (s *Session) toFailure(err error) *Failure {
 	if known, ok := errors.AsType[*Failure](err); ok {
 		return known
 	}
-	if unavailable := AsOutage(err); unavailable != nil {
+	if unavailable := cmp.Or(AsOutage(err), failureFromStatus500(err)); unavailable != nil {
 		return unavailable
-	}
-	if failure := failureFromStatus500(err); failure != nil {
-		return failure
 	}
 	// A body that is not Vault's JSON comes from another server. The text "404 page not found" causes a type error instead of a syntax
 	// error, because it starts with a valid JSON number.

@@ -2,11 +2,9 @@ package vaultauth
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"net/http"
 	"strings"
-	"time"
 
 	"github.com/hashicorp/vault/api"
 
@@ -54,8 +52,8 @@ func (t *tokenLogin) read(ctx context.Context) (secret.Value, error) {
 
 // tokenInfo is the response of lookup-self.
 type tokenInfo struct {
-	TTL       int  `json:"ttl"` // seconds left, or 0 if the token never expires
-	Renewable bool `json:"renewable"`
+	TTL       int // seconds left, or 0 if the token never expires
+	Renewable bool
 }
 
 // lookUpToken calls lookup-self with token, and clears the client's token afterwards.
@@ -74,43 +72,22 @@ func lookUpToken(ctx context.Context, client *api.Client, token secret.Value) (t
 		return tokenInfo{}, errors.New("vault's token lookup returned no data")
 	}
 
-	// A round trip through JSON converts the two untyped values.
-	raw, err := json.Marshal(map[string]any{"ttl": response.Data["ttl"], "renewable": response.Data["renewable"]})
-	if err != nil {
+	ttl, ttlErr := response.TokenTTL()
+	renewable, renewableErr := response.TokenIsRenewable()
+	if ttlErr != nil || renewableErr != nil { // not quoted, because they repeat the response
 		return tokenInfo{}, errors.New("vault's token lookup returned invalid data")
 	}
-
-	var info tokenInfo
-	if err := json.Unmarshal(raw, &info); err != nil {
-		return tokenInfo{}, errors.New("vault's token lookup returned invalid data")
-	}
-	return info, nil
+	return tokenInfo{TTL: int(ttl.Seconds()), Renewable: renewable}, nil
 }
 
 // tokenGone reports whether err says that the token has expired or was revoked. Vault 1.11 and later say so in the text of a 403.
 func tokenGone(err error) bool {
-	response, denied := asForbiddenResponse(err)
-	return denied && (strings.Contains(ErrorResponseText(response), "invalid token") || strings.Contains(ErrorResponseText(response), "bad token"))
+	message, denied := messageOfStatus(err, http.StatusForbidden)
+	return denied && (strings.Contains(message, "invalid token") || strings.Contains(message, "bad token"))
 }
 
 // mayLackPermission reports whether err is a 403 other than "invalid token" or "bad token". The token may then merely lack a permission.
 func mayLackPermission(err error) bool {
-	_, denied := asForbiddenResponse(err)
+	_, denied := messageOfStatus(err, http.StatusForbidden)
 	return denied && !tokenGone(err)
-}
-
-func asForbiddenResponse(err error) (*api.ResponseError, bool) {
-	var response *api.ResponseError
-	if errors.As(err, &response) && response.StatusCode == http.StatusForbidden {
-		return response, true
-	}
-	return nil, false
-}
-
-// expiryAfter converts a TTL to an expiry time. If the TTL is zero or negative, known is false.
-func expiryAfter(now time.Time, seconds int) (at time.Time, known bool) {
-	if seconds <= 0 {
-		return time.Time{}, false
-	}
-	return now.Add(time.Duration(seconds) * time.Second), true
 }

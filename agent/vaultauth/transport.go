@@ -17,8 +17,7 @@ var ErrTooLarge = errors.New("the response is larger than 32 MiB: check that the
 // body of an error response before the caller sees it. The library also drops the headers of such a response, so the transport turns a
 // quota's refusal into a QuotaError.
 type sizeLimitTransport struct {
-	next         http.RoundTripper
-	maxBodyBytes int64
+	next http.RoundTripper
 }
 
 // RoundTrip implements http.RoundTripper.
@@ -27,7 +26,7 @@ func (t sizeLimitTransport) RoundTrip(request *http.Request) (*http.Response, er
 	if err != nil {
 		return nil, err
 	}
-	response.Body = &boundedBody{ReadCloser: response.Body, left: t.maxBodyBytes}
+	response.Body = &boundedBody{ReadCloser: response.Body, left: maxResponseBytes}
 	if err := quotaError(request.Method, response); err != nil {
 		return nil, err
 	}
