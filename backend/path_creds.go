@@ -69,12 +69,11 @@ client_secret, token_url and scope in place of username and password.
 	path.Fields["test_result"] = &framework.FieldSchema{
 		Type:          framework.TypeString,
 		Query:         true,
-		AllowedValues: []any{"refused", "unanswered", "accepted", "inconclusive"},
+		AllowedValues: []any{"refused", "accepted", "inconclusive"},
 		Description: "With refused_version or doubted_version: what the reader has found out itself. " +
 			"Send refused once, if Oracle has rejected a test of the password; the engine records that report and holds its own logins. " +
 			"Send inconclusive to get a check if Oracle's responses may hide a rejection. " +
-			"After accepted the engine forgets the reported logins, and earlier ones that got no response or used another password. " +
-			"The value unanswered has no effect.",
+			"After accepted the engine forgets the reported logins, and earlier ones that got no response or used another password.",
 	}
 
 	return path
@@ -185,7 +184,7 @@ func (b *backend) readCredentialAndRecordUse(ctx context.Context, req request) (
 	return entry, watch, err
 }
 
-// parseReaderReport returns what a read of creds/ reports about the reader's logins. It ignores a test_result that this release does not know.
+// parseReaderReport returns what a read of creds/ reports about the reader's logins. It ignores an unknown test_result.
 func parseReaderReport(req request) rotation.FailedLoginReport {
 	refused := get(req.fields, "refused_version", 0)
 	doubted := get(req.fields, "doubted_version", 0)

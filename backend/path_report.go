@@ -20,6 +20,8 @@ const (
 	maxReportLimit     = 1000
 )
 
+const apiLevelHelp = "Level of the engine's API. The agent refuses an engine whose level is below its own."
+
 func pathReport(b *backend) *framework.Path {
 	return &framework.Path{
 		Pattern: "report$",
@@ -82,7 +84,8 @@ func pathReport(b *backend) *framework.Path {
 						Description: "State of the sweep: last_started_time, last_finished_time, lag_seconds and due. " +
 							"A report with nothing due counts as an empty sweep.",
 					},
-					"version": {Type: framework.TypeString, Required: true, Description: "Version of the plugin."},
+					"version":   {Type: framework.TypeString, Required: true, Description: "Version of the plugin."},
+					"api_level": {Type: framework.TypeInt, Required: true, Description: apiLevelHelp},
 				})),
 		},
 		HelpSynopsis: "State of the whole mount for monitoring: statuses, counts by state, and the sweep.",
@@ -143,6 +146,7 @@ func (b *backend) reportRead(_ context.Context, req request) (*logical.Response,
 		"deleted":        changes.Deleted,
 		"sweep":          b.sweepHealth(now),
 		"version":        b.version.Version,
+		"api_level":      account.APILevel,
 	}
 	addTimes(data, map[string]time.Time{"password_end_time": b.cache.Config().PasswordsEnd()})
 	return &logical.Response{Data: data}, nil

@@ -58,7 +58,10 @@ func (b *backend) statusOf(req request) (*logical.Response, error) {
 	}
 	snapshot = snapshot.WithMount(req.MountPoint)
 	entry, _ := b.cache.EntryOf(name)
-	return &logical.Response{Data: b.status(snapshot, entry, clock.Now()), Warnings: snapshot.EntryValidationMessages}, nil
+
+	data := b.status(snapshot, entry, clock.Now())
+	data["api_level"] = account.APILevel // a report has it once, and not in each row
+	return &logical.Response{Data: data, Warnings: snapshot.EntryValidationMessages}, nil
 }
 
 func (b *backend) statusList(_ context.Context, _ request) (*logical.Response, error) {

@@ -2,7 +2,6 @@ package backend_test
 
 import (
 	"fmt"
-	"net/http"
 	"regexp"
 	"strings"
 	"testing"
@@ -17,8 +16,9 @@ import (
 
 const skipLogin = `To store it anyway, send verify_connection=false\.`
 
-// releasedPhrases lists the wording that released agents, proxies and versions of package client match. The patterns repeat theirs, and
-// use no constant of the engine, because those binaries cannot be changed. Each case begins with a working integration gl.
+// releasedPhrases lists the wording that the agent, the proxy and package client match, because warnings have no code, and Vault passes
+// none with a 403. Those programs must work with the engine's next version, so the patterns repeat theirs, and use no constant of the
+// engine. Each case begins with a working integration gl.
 var releasedPhrases = map[string]struct {
 	pattern string
 	text    func(m *mounttest.Mount) string
@@ -52,27 +52,6 @@ var releasedPhrases = map[string]struct {
 		"; if you meant a file, put @ before its name, as in password=@FILE$",
 		func(m *mounttest.Mount) string { return patchGL(m, "password", "password.txt") },
 	},
-	"the agent recognizes an older engine": {"^unknown field;.*dry_run", func(m *mounttest.Mount) string {
-		return said(m, logical.PatchOperation, "integrations/gl", map[string]any{"dry_run": true, "pasword": "x"})
-	}},
-	"bulk commands wait after Oracle's 429": {`\b(HTTP|answers|answered) 429\b`, func(m *mounttest.Mount) string {
-		inject(m, oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: http.StatusTooManyRequests})
-		return patchGL(m, "password", "Other-Horse-1")
-	}},
-	"check exits 3 after an outage": {"^the check had no result", func(m *mounttest.Mount) string {
-		inject(m, mounttest.Unavailable)
-		return said(m, logical.UpdateOperation, "check/gl", nil)
-	}},
-	"check notices a hold": {"^no login was sent", func(m *mounttest.Mount) string {
-		rejectStoredPassword(m)
-		return said(m, logical.UpdateOperation, "check/gl", nil)
-	}},
-	"check notices an unfinished rotation": {"^no check was made", func(m *mounttest.Mount) string {
-		addDomain(m)
-		m.Client.After(func(*mounttest.Call) { inject(m, mounttest.Unavailable) }, mounttest.CallSet, mounttest.CallSetByToken)
-		said(m, logical.UpdateOperation, "rotate/gl", nil)
-		return said(m, logical.UpdateOperation, "check/gl", nil)
-	}},
 	"change-password tries a check after the operators' budget": {"operator_login_budget", func(m *mounttest.Mount) string {
 		rejectStoredPassword(m)
 		releaseGL(m)
@@ -86,6 +65,14 @@ var releasedPhrases = map[string]struct {
 			time.Sleep(2 * time.Hour)
 		}
 		return releaseGL(m)
+	}},
+	"change-password asks about an unlock before it stores a password": {"count_reset", func(m *mounttest.Mount) string {
+		rejectStoredPassword(m)
+		for range 3 {
+			releaseGL(m)
+			time.Sleep(2 * time.Hour)
+		}
+		return patchGL(m, "password", "Other-Horse-1")
 	}},
 	"the page omits the offer to turn rotation on": {"auto_rotate=true", func(m *mounttest.Mount) string {
 		addDomain(m)
@@ -113,22 +100,6 @@ func TestReleasedPhrasesStay(t *testing.T) {
 				}
 			})
 		})
-	}
-}
-
-// Released agents find the code of a failed rotation by looking for the words of last_rotation_error in the request's error.
-func TestFailedRotationRepeatsLastRotationError(t *testing.T) {
-	t.Parallel()
-	m := mounttest.NewMount(t)
-	m.Write()
-	addDomain(m)
-	inject(m, oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: http.StatusForbidden, Domain: true})
-
-	got := said(m, logical.UpdateOperation, "rotate/gl", nil)
-
-	_, want, _ := strings.Cut(fmt.Sprint(m.Read("status/gl")["last_rotation_error"]), ": ")
-	if want == "" || !strings.Contains(got, want) {
-		t.Errorf("the error is %q, want the words of last_rotation_error, %q", got, want)
 	}
 }
 

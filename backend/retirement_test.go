@@ -63,7 +63,7 @@ func TestReminderRetiresNoPasswordBefore35RecordedDays(t *testing.T) {
 			if status.Retirement != step.want || strings.Contains(action, "/retire/") != step.retires {
 				t.Errorf("got %s and a reminder with %q, want %s and a retirement: %t", status.Retirement, action, step.want, step.retires)
 			}
-			if got := status.NextMigrationStep(time.Now()); got != step.next {
+			if got := status.NextMigrationStep(); got != step.next {
 				t.Errorf("with %s, got the step %q, want %q", step.want, got, step.next)
 			}
 		}

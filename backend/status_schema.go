@@ -79,6 +79,7 @@ func statusSchema() map[string]*framework.FieldSchema {
 				"username, password_max_age, password_set_time, password_set_source and password_held_since. " +
 				"Where they apply: directory_limit, withdrawn_set_time, password_unverified, password_retired and is_client_secret.",
 		},
+		"api_level": {Type: framework.TypeInt, Description: apiLevelHelp},
 		"no_result": boolField("Only in the response to a requested check: true if it left a password or the token unverified. A warning says why."),
 	}
 	maps.Copy(content, rotationSchema())

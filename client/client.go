@@ -15,8 +15,6 @@ import (
 )
 
 const (
-	// defaultTTL is how long to cache a password if Vault gives no ttl. It is short because an operator may replace the password.
-	defaultTTL = 5 * time.Minute
 	// defaultRotationWait is the default RotationWait. Vault usually returns a new password within this time after Oracle sets it.
 	defaultRotationWait = 10 * time.Second
 	// tokensInFlight is the default MaxInFlight for a token. It can be high because the old token stays valid after a renewal, so

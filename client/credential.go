@@ -16,7 +16,7 @@ type Credential struct {
 	// ServerURL is the pod's URL without a path. RESTAPIURL is the base URL of its REST resources and ends with a slash.
 	ServerURL, RESTAPIURL string
 	Username              string
-	// StandbyUsername is the other account of a pair. It is empty for a single account, with a token, or if the engine does not name it.
+	// StandbyUsername is the other account of a pair. It is empty for a single account, with a token, or if Vault cannot send a query.
 	StandbyUsername string
 	// Password is empty if the credential is a token. Use the BasicAuth method to get an error instead of an empty password.
 	Password Password
@@ -35,8 +35,8 @@ type Credential struct {
 	Version int
 	// LastVaultRotation is when this user name and password became current. It is zero with a token.
 	LastVaultRotation time.Time
-	// TTL is how long to cache the credential. For a password it is between a second and an hour, or 0 if an older engine cannot rotate
-	// the password. For a token it is two thirds of the remaining lifetime.
+	// TTL is how long to cache the credential. For a password it is between a second and an hour. For a token it is two thirds of the
+	// remaining lifetime.
 	TTL time.Duration
 
 	life  time.Duration // full lifetime of a token
@@ -44,11 +44,12 @@ type Credential struct {
 	// engineFailures is the number of logins by the engine and by operators that Oracle may count towards a lock.
 	engineFailures int
 	readerFailures int // the same for the logins that readers have reported
-	// engineCountsTests means that the engine counts a reader's refused test among its own logins, which earlier releases do not.
+	// engineCountsTests means that the engine counts a reader's refused test among its own logins. It is false for a token, and for a
+	// password that was read through a Vault that cannot send a query, and so cannot report a test.
 	engineCountsTests bool
 }
 
-// passwordState is the password_state field of Vault's creds/ path. It is empty for a token, or if the engine omits the field.
+// passwordState is the password_state field of Vault's creds/ path. It is empty for a token, and for a read without watch=true.
 type passwordState string
 
 const (
@@ -113,6 +114,7 @@ func parse(answer *api.Secret) (Credential, error) {
 		Timeout:       f.seconds("timeout"),
 		RetryAttempts: int(f.number("retry_attempts")),
 		Modules:       f.list("modules"),
+		TTL:           f.seconds("ttl"),
 	}
 	if _, byToken := answer.Data["token"]; byToken {
 		f.tokenInto(&c)
@@ -142,7 +144,6 @@ type fields struct {
 func (f *fields) tokenInto(c *Credential) {
 	c.Token = NewPassword(f.text("token"))
 	c.Expires = f.instant("expires_time")
-	c.TTL = f.seconds("ttl")
 	c.life = f.seconds("rotation_period")
 	if !strings.EqualFold(f.text("token_type"), "Bearer") {
 		f.wrong("token_type", "Bearer")
@@ -160,9 +161,6 @@ func (f *fields) passwordInto(c *Credential) {
 	if c.engineCountsTests {
 		c.engineFailures = int(f.number("failed_logins"))
 		c.readerFailures = int(f.number("reported_logins"))
-	}
-	if _, scheduled := f.data["ttl"]; scheduled {
-		c.TTL = f.seconds("ttl")
 	}
 }
 

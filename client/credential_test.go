@@ -57,6 +57,7 @@ func TestInvalidCredentialIsRejected(t *testing.T) {
 		"no password":                    {"password": ""},
 		"a password that is a number":    {"password": 7},
 		"a ttl that is a text":           {"ttl": canary},
+		"a ttl that is missing":          {"ttl": nil},
 		"a ttl with a fraction":          {"ttl": json.Number("1.5")},
 		"a negative timeout":             {"timeout": json.Number("-1")},
 		"a negative number in a fake":    {"timeout": -1},
@@ -86,16 +87,13 @@ func TestCredentialIsReadAgainBeforeItsTTLEnds(t *testing.T) {
 	}{
 		"by its ttl":             {json.Number("3600"), 0, map[time.Duration]int{44 * time.Minute: 1, 46 * time.Minute: 2}},
 		"by a short ttl":         {json.Number("60"), 0, map[time.Duration]int{44 * time.Second: 1, 46 * time.Second: 2}},
-		"without a ttl":          {nil, 0, map[time.Duration]int{3 * time.Minute: 1, 4 * time.Minute: 2}},
 		"by a shorter MaxAge":    {json.Number("60"), 4 * time.Second, map[time.Duration]int{2 * time.Second: 1, 3 * time.Second: 2}},
 		"not by a longer MaxAge": {json.Number("60"), time.Hour, map[time.Duration]int{44 * time.Second: 1, 46 * time.Second: 2}},
 	} {
 		for after, want := range tc.reads {
 			synctest.Test(t, func(t *testing.T) {
 				v, o := newPasswordVault(1), newPasswordPod(1)
-				if tc.ttl != nil {
-					v.serve(1, map[string]any{"ttl": tc.ttl})
-				}
+				v.serve(1, map[string]any{"ttl": tc.ttl})
 
 				c := newClient(t, v, o, func(options *client.Options) { options.MaxAge = tc.maxAge })
 				wantStatus(t, c, 200)

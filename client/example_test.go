@@ -105,7 +105,7 @@ func (e *engine) ReadWithContext(context.Context, string) (*api.Secret, error) {
 	return &api.Secret{Data: map[string]any{
 		"server_url": e.pod.URL(), "rest_api_url": e.pod.URL() + "/fscmRestApi/resources/latest/",
 		"username": "API_USER", "password": e.password, "timeout": 30, "retry_attempts": 3, "modules": []string{"GL"},
-		"credential_version": e.version, "last_vault_rotation": fmt.Sprintf("2026-01-0%dT00:00:00Z", e.version),
+		"credential_version": e.version, "last_vault_rotation": fmt.Sprintf("2026-01-0%dT00:00:00Z", e.version), "ttl": 300,
 	}}, nil
 }
 

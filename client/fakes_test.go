@@ -39,7 +39,7 @@ func credential(version int) map[string]any {
 	return map[string]any{
 		"server_url": server, "rest_api_url": server + "/fscmRestApi/resources/latest/", "username": "API", "password": password(version),
 		"timeout": 30, "retry_attempts": 3, "modules": []any{"GL"}, "credential_version": version,
-		"last_vault_rotation": time.Date(2026, 1, 1, version, 0, 0, 0, time.UTC).Format(time.RFC3339),
+		"last_vault_rotation": time.Date(2026, 1, 1, version, 0, 0, 0, time.UTC).Format(time.RFC3339), "ttl": 300,
 	}
 }
 

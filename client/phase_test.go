@@ -110,7 +110,7 @@ func (verifyingVault) ReadWithContext(context.Context, string) (*api.Secret, err
 	return &api.Secret{Data: map[string]any{
 		"server_url": "https://pod.example.com", "rest_api_url": "", "username": "API", "password": "password",
 		"timeout": 30, "retry_attempts": 3, "modules": []any{}, "credential_version": 1, "password_state": "verified",
-		"last_vault_rotation": "2026-01-01T00:00:00Z",
+		"last_vault_rotation": "2026-01-01T00:00:00Z", "ttl": 300,
 	}}, nil
 }
 

@@ -144,12 +144,9 @@ func (c *Client) served(now time.Time) bool {
 func (c *Client) lifetime() time.Duration {
 	lifetime := c.cached.TTL
 	watched := watchedPassword
-	switch {
-	case c.cached.byToken():
+	if c.cached.byToken() {
 		lifetime += lifetime / 2 // extend to the token's expiry: Vault's ttl is only two thirds of the time left
 		watched = watchedToken
-	case lifetime == 0:
-		lifetime = defaultTTL
 	}
 
 	if c.options.Watch {

@@ -243,7 +243,7 @@ func (c *passwordChange) showFusionInstructions(context.Context) (step, error) {
 // passwordExpiredOrReplaced reports whether the directory shows that the stored password has expired or was replaced.
 func (c *passwordChange) passwordExpiredOrReplaced() bool {
 	s := c.status
-	return s.DirectoryView.Expired || s.DirectoryView.MustChange || (s.DirectoryHasNewerPassword != nil && *s.DirectoryHasNewerPassword)
+	return s.DirectoryView.Expired || s.DirectoryView.MustChange || s.DirectoryHasNewerPassword
 }
 
 // askIfDoneInFusion waits until the person has finished in Fusion.

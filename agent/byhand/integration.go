@@ -27,8 +27,8 @@ const (
 	unlockPauseReason = "change-password has to wait after an unlock"
 )
 
-// The values of pause_reason that earlier versions of the agent set. A pause with oldUnlockPauseReason ends exactly when the wait after the
-// unlock does, without waitMargin.
+// The values of pause_reason that earlier versions of the agent have left in stored integrations. A pause with oldUnlockPauseReason ends
+// exactly when the wait after the unlock does, without waitMargin.
 const (
 	oldChangePauseReason = "somebody is running change-password"
 	oldUnlockPauseReason = "somebody has unlocked the user, and has to run change-password again then"

@@ -4,13 +4,13 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"net/url"
 	"regexp"
 	"sync"
 	"time"
 
 	"github.com/hashicorp/vault/api"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
@@ -92,26 +92,6 @@ func (c *Client) Status(ctx context.Context, mount, name string) (estate.Status,
 	return req.decodeStatus(data)
 }
 
-// Account is the Oracle user of an integration.
-type Account struct {
-	Username  string `json:"username"`
-	ServerURL string `json:"server_url"`
-}
-
-// Accounts returns the Oracle user of each integration of a mount, by the integration's name.
-func (c *Client) Accounts(ctx context.Context, mount string) (map[string]Account, error) {
-	var list struct {
-		Info map[string]Account `json:"key_info"`
-	}
-	req := call{mount: mount, path: "status", capability: "list"}
-	data, err := c.read(ctx, req, url.Values{"list": {"true"}})
-	if err != nil {
-		return nil, err
-	}
-	err = req.decode(data, &list)
-	return list.Info, err
-}
-
 // History reads the last events of one integration.
 func (c *Client) History(ctx context.Context, mount, name string) ([]estate.Event, error) {
 	req, err := integrationRequest(mount, "history", "read", name)
@@ -134,7 +114,7 @@ func (c *Client) History(ctx context.Context, mount, name string) ([]estate.Even
 // Check checks an integration now, and returns its status and the warnings of the response.
 func (c *Client) Check(ctx context.Context, mount, name string) (estate.Status, []string, error) {
 	status, warnings, err := c.writeForStatus(ctx, mount, "check", name)
-	status.CheckInconclusive = status.CheckInconclusive || status.Unreachable() || saysCheckHadNoResult(warnings)
+	status.CheckInconclusive = status.CheckInconclusive || status.Unreachable()
 	return status, warnings, err
 }
 
@@ -178,7 +158,19 @@ func (c call) decodeStatus(data []byte) (estate.Status, error) {
 	if err != nil {
 		return estate.Status{}, undecodableResponseFault(err)
 	}
+	if err := checkAPILevel(c.mount, status.APILevel); err != nil {
+		return estate.Status{}, err
+	}
 	return status, nil
+}
+
+// checkAPILevel returns a Fault of kind TooOld unless the api_level of a report or a status shows that the engine has all that the agent
+// depends on. Every command reads one of the two before it writes.
+func checkAPILevel(mount string, level int) error {
+	if level < account.APILevel {
+		return &Fault{Kind: TooOld, Text: "the engine at " + mount + " is older than this agent: upgrade the engine first"}
+	}
+	return nil
 }
 
 // undecodableResponseFault returns the Fault for a response that cannot be decoded.

@@ -22,6 +22,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/vault/api"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/vaultauth"
@@ -106,10 +107,10 @@ func respond(status int, body string) http.HandlerFunc {
 	}
 }
 
-const statusAnswer = `{"data":{"state":"ok","severity":"ok","event_seq":9007199254740993,"days_until_expiry":31},"warnings":["held: no login"]}`
+const statusAnswer = `{"data":{"api_level":1,"state":"ok","severity":"ok","event_seq":9007199254740993,"days_until_expiry":31},"warnings":["held: no login"]}`
 
 func TestRequestsAndResponses(t *testing.T) {
-	report := respond(200, `{"data":{"revision":"A-1","full":true,`+
+	report := respond(200, `{"data":{"api_level":1,"revision":"A-1","full":true,`+
 		`"integrations":[{"name":"gl-prod","state":"ok","event_seq":9007199254740993}],"counts":{"ok":1}}}`)
 	progress := respond(200, `{"data":{"due":7,"remaining":2,"results":[{"name":"gl-prod","action":"check"}]}}`)
 	cases := map[string]struct {
@@ -182,6 +183,22 @@ func TestRequestsAndResponses(t *testing.T) {
 				t.Error("the session was told of a 403")
 			}
 		})
+	}
+}
+
+func TestAPILevelDecidesWhetherEngineIsRefused(t *testing.T) {
+	for level, refused := range map[int]bool{account.APILevel - 1: true, account.APILevel: false, account.APILevel + 1: false} {
+		e, _, _ := serve(t, respond(200, fmt.Sprintf(`{"data":{"api_level":%d,"revision":"A-1","state":"ok"}}`, level)))
+
+		_, reportErr := e.ReadStatusReport(t.Context(), "m", "", "")
+		_, statusErr := e.Status(t.Context(), "m", "gl")
+		_, _, checkErr := e.Check(t.Context(), "m", "gl")
+
+		for _, err := range []error{reportErr, statusErr, checkErr} {
+			if (err != nil) != refused || engine.IsKind(err, engine.TooOld) != refused {
+				t.Errorf("api_level %d: got the error %v, want a refusal: %t", level, err, refused)
+			}
+		}
 	}
 }
 

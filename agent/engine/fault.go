@@ -33,6 +33,8 @@ const (
 	NotFound FaultKind = "not_found"
 	// Refused means that the request is invalid. The message is usually the engine's own.
 	Refused FaultKind = "refused"
+	// TooOld means that the engine is older than the agent.
+	TooOld FaultKind = "too_old"
 	// Broken means any other error, or a response that cannot be decoded.
 	Broken FaultKind = "broken"
 )
@@ -42,7 +44,7 @@ type Fault struct { //nolint:errname // the agent's output calls failed requests
 	Kind       FaultKind
 	Text       string // one sentence that says what went wrong and what to do
 	HTTPStatus int    // 0 if there was no response
-	// Details are set for a fault of kind Refused. Engines of earlier versions send no code.
+	// Details are set for a fault of kind Refused.
 	usererror.Details
 	cause error
 }
@@ -69,9 +71,6 @@ func FaultOf(err error) Fault {
 
 // IsRotationFailureIn reports whether f describes the same rotation failure as the last one that s records.
 func (f *Fault) IsRotationFailureIn(s estate.Status) bool {
-	if f.Code == "" {
-		return f.Kind == Refused && quotesRotationError(f.Text, s.RotationError)
-	}
 	return f.Code == usererror.RotationFailed && f.Failure == string(s.RotationFailure())
 }
 

@@ -83,8 +83,7 @@ func TestFaultHasEngineErrorCode(t *testing.T) {
 	for body, want := range map[string]usererror.Details{
 		`{"errors":["busy"],"data":{"code":"unreachable","throttled":true}}`: {Code: usererror.Unreachable, Throttled: true},
 		`{"errors":["HTTP 429 is its name"],"data":{"code":"invalid"}}`:      {Code: usererror.Invalid},
-		`{"errors":["nothing was rotated: no answer (HTTP 429)"]}`:           {Throttled: true},
-		`{"errors":["HTTP 401 for gl-429"]}`:                                 {},
+		`{"errors":["Vault itself has no code for HTTP 429"]}`:               {},
 	} {
 		e, _, _ := serve(t, respond(400, body))
 		_, err := e.Write(t.Context(), "m", "x", nil, nil)

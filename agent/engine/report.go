@@ -16,6 +16,9 @@ const PageSize = 500
 // so ReadStatusReport retries with smaller pages. A page of this size always fits, so a failure must have another cause.
 const smallestPage = 4
 
+// AfterAll sorts after every valid name. The page of a report that follows it has no integration, and so only what concerns the whole mount.
+const AfterAll = "~"
+
 // IsLast reports whether page is the last page of a report.
 func IsLast(page estate.ReportPage) bool { return !page.More && len(page.Statuses) < PageSize }
 
@@ -65,6 +68,9 @@ func (c *Client) readReportPage(ctx context.Context, mount, since, after string,
 	report, err := estate.ParseReportPage(mount, data)
 	if err != nil {
 		return estate.ReportPage{}, undecodableResponseFault(err)
+	}
+	if err := checkAPILevel(mount, report.APILevel); err != nil {
+		return estate.ReportPage{}, err
 	}
 
 	report.Namespace = c.Namespace()

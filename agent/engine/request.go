@@ -151,8 +151,8 @@ func (c *Client) send(ctx context.Context, req call, query url.Values, body Fiel
 		return response, nil
 	}
 
-	if fault.Kind == Refused && (json.Unmarshal(response.Data, &fault.Details) != nil || fault.Code == "") {
-		fault.Throttled = saysThrottled(fault.Text)
+	if fault.Kind == Refused {
+		_ = json.Unmarshal(response.Data, &fault.Details) // a refusal by Vault itself has none
 	}
 	return reply{}, fault
 }

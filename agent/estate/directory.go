@@ -25,7 +25,7 @@ type Directory struct {
 	RotationPhase account.RotationPhase  `json:"rotation_phase"`
 	RotationError string                 `json:"last_rotation_error"`
 	LastSuccess   *time.Time             `json:"last_success_time"`
-	Failures      *account.FailureSeries `json:"failures,omitempty"` // set while it is unreachable; nil with older engines
+	Failures      *account.FailureSeries `json:"failures,omitempty"` // set while it is unreachable
 	HeldSince     *time.Time             `json:"held_since"`
 	Expiry        *time.Time             `json:"password_expiry_time"` // when a fusion directory's own password expires
 	PasswordSet   *time.Time             `json:"password_set_time"`
@@ -36,7 +36,7 @@ type Directory struct {
 	// The next fields are set only for an identity domain.
 	ClientID           string                   `json:"client_id"`
 	Reason             account.Reason           `json:"reason"`      // client_secret_old, or empty
-	Users              []account.UserAuditFacts `json:"audit_users"` // the facts about the client secret; nil with older engines
+	Users              []account.UserAuditFacts `json:"audit_users"` // the facts about the client secret
 	OwnPods            []string                 `json:"own_pods"`
 	AllowedServerHosts []string                 `json:"allowed_server_hosts"`
 

@@ -26,7 +26,7 @@ func TestEngineReportIsParsedAtEachMigrationStep(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		return estate.Mount{Path: "m"}.WithReport(read), read.Statuses[0].NextMigrationStep(time.Now())
+		return estate.Mount{Path: "m"}.WithReport(read), read.Statuses[0].NextMigrationStep()
 	}
 
 	known, step := report()

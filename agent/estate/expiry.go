@@ -1,7 +1,6 @@
 package estate
 
 import (
-	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -112,15 +111,7 @@ func (s Status) PasswordExpiredOrReplaced(now time.Time) bool {
 		return true
 	case account.ReasonLocked, account.ReasonUnlockedWaiting:
 		expiredByAge := s.PastExpiry(now) && !s.ExpiresByPolicyOnly()
-		return s.DirectoryView.Expired || s.DirectoryView.MustChange || expiredByAge || s.passwordChangedElsewhere()
+		return s.DirectoryView.Expired || s.DirectoryView.MustChange || expiredByAge || s.DirectoryHasNewerPassword
 	}
 	return false
-}
-
-// passwordChangedElsewhere reports whether somebody has set a newer password. An older engine shows that only by an action that asks for it.
-func (s Status) passwordChangedElsewhere() bool {
-	if s.DirectoryHasNewerPassword == nil {
-		return strings.Contains(s.RepairCommand, " password=-")
-	}
-	return *s.DirectoryHasNewerPassword
 }

@@ -18,7 +18,7 @@ type Mount struct {
 	Directories              []Directory
 	Signers                  []Signer
 	Counts                   map[account.State]int
-	IntegrationCountByAccess map[account.AccessKind]int // integrations per kind of access; nil if the engine does not support tokens
+	IntegrationCountByAccess map[account.AccessKind]int // integrations per kind of access; nil until a report has been read
 	PasswordLoginDeadline    *time.Time                 // the deadline for password logins, or nil if none is set
 	Sweep                    Sweep
 	Revision                 string // identifies the state that was last read; empty until a complete report has been read

@@ -15,9 +15,7 @@ import (
 func (c CausesByIntegration) PodAdvice(reason account.Reason, members []Symptom) (wording.Advice, bool) {
 	first := members[0]
 	cause := c.Of(first.Mount, first.IntegrationName)
-	if cause != nil {
-		first.ServerURL = cause[0].ServerURL // the status in the response to a check may have no URL
-	} else if len(members) == 1 {
+	if cause == nil && len(members) == 1 {
 		return wording.Advice{}, false
 	}
 

@@ -18,11 +18,12 @@ type ReportPage struct {
 	More                     bool     // the page is full, so another page may follow
 	Directories              []Directory
 	Signers                  []Signer
-	IntegrationCountByAccess map[account.AccessKind]int // integrations per kind of access; nil if the engine does not support tokens
+	IntegrationCountByAccess map[account.AccessKind]int // integrations per kind of access
 	PasswordLoginDeadline    *time.Time                 // the deadline for password logins, or nil if none is set
 	Deleted                  []string
 	Sweep                    Sweep
 	EngineVersion            string // the engine's version
+	APILevel                 int
 	Namespace                string // the Vault namespace in which the report was read, or ""
 }
 
@@ -50,6 +51,7 @@ func ParseReportPage(mount string, data []byte) (ReportPage, error) {
 		Deleted      []string                   `json:"deleted"`
 		Sweep        Sweep                      `json:"sweep"`
 		Version      string                     `json:"version"`
+		APILevel     int                        `json:"api_level"`
 	}
 	if err := json.Unmarshal(data, &raw); err != nil {
 		return ReportPage{}, fmt.Errorf("read the report of %s: %w", mount, err)
@@ -85,6 +87,7 @@ func ParseReportPage(mount string, data []byte) (ReportPage, error) {
 		Deleted:                  raw.Deleted,
 		Sweep:                    raw.Sweep,
 		EngineVersion:            raw.Version,
+		APILevel:                 raw.APILevel,
 	}, nil
 }
 

@@ -23,7 +23,7 @@ type Signer struct {
 	RepairCommand string                 `json:"action"` // the repair as a shell command, or ""
 	Warnings      []string               `json:"warnings,omitempty"`
 	LastSuccess   *time.Time             `json:"last_success_time"`
-	Failures      *account.FailureSeries `json:"failures,omitempty"` // set while it is unreachable; nil with older engines
+	Failures      *account.FailureSeries `json:"failures,omitempty"` // set while it is unreachable
 	RenewBefore   int64                  `json:"renew_before"`       // in seconds
 	Certificates  []Certificate          `json:"certificates"`       // the oldest first
 

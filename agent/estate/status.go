@@ -69,13 +69,13 @@ type Status struct {
 	RefusedAfterRelease bool `json:"release_refused"`
 	// OracleMessage is the text with which Oracle explained its refusal of the password, or "".
 	OracleMessage string `json:"oracle_message"`
-	// DirectoryHasNewerPassword means that the directory shows a newer password than the stored one. It is nil with older engines.
-	DirectoryHasNewerPassword *bool `json:"password_replaced"`
+	// DirectoryHasNewerPassword means that the directory shows a newer password than the stored one.
+	DirectoryHasNewerPassword bool `json:"password_replaced"`
 
 	DirectoryView DirectoryUserStatus      `json:"directory_view"`
-	Users         []account.UserAuditFacts `json:"audit_users"` // the current user, then the standby; nil with older engines
+	Users         []account.UserAuditFacts `json:"audit_users"` // the current user, then the standby; nil if the status is unreadable
 
-	Access account.AccessKind `json:"access"` // empty if the engine does not support tokens
+	Access account.AccessKind `json:"access"` // empty if storage cannot read the integration's own entry
 	Token  *TokenAccessStatus `json:"token"`  // nil if the integration has neither a signer nor a client secret
 	Usage  PasswordUsage      `json:"usage"`
 
@@ -87,8 +87,7 @@ type Status struct {
 	PasswordUnused           bool `json:"password_unused"`                // applications have read only tokens in the last 35 days
 	PasswordLoginsMaybeEnded bool `json:"password_logins_may_have_ended"` // Oracle may reject the user because it has ended password logins
 
-	// Retirement says whether the password can be retired. It is empty with older engines, and unless the integration has both a password
-	// and a signer.
+	// Retirement says whether the password can be retired. It is empty unless the integration has both a password and a signer.
 	Retirement account.RetirementReadiness `json:"password_retirement"`
 
 	Standby *Status `json:"standby"` // the other account of a pair, or nil; only the fields about one account are set
@@ -100,6 +99,8 @@ type Status struct {
 	// CheckInconclusive is set only in the response to a check. It means that the check left the password or the token unverified, so the
 	// other fields show earlier results.
 	CheckInconclusive bool `json:"no_result"`
+
+	APILevel int `json:"api_level"` // 0 in the rows of a report, which has it once
 
 	// Raw is the status as the engine sent it. The agent's JSON output is built from Raw, to keep fields that a newer engine adds.
 	Raw json.RawMessage `json:"-"`

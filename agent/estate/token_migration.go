@@ -24,7 +24,7 @@ type TokenAccessStatus struct {
 // PasswordUsage describes the reads of an integration's password.
 type PasswordUsage struct {
 	ProcessTrackedSince *time.Time       `json:"since"`                // when the plugin process started counting reads
-	ReadsTrackedSince   *time.Time       `json:"password_reads_since"` // when counting started, kept across restarts; nil with older engines
+	ReadsTrackedSince   *time.Time       `json:"password_reads_since"` // when counting started, kept across restarts; nil until then
 	LastRead            *time.Time       `json:"password_last_read_time"`
 	Readers             []PasswordReader `json:"password_readers"` // the latest first, at most 20
 }
@@ -49,8 +49,7 @@ func (u PasswordUsage) RecentReaders(now time.Time) []PasswordReader {
 
 // HistoryTooShort reports whether reads were recorded for less than account.UsageWindow.
 func (u PasswordUsage) HistoryTooShort(now time.Time) bool {
-	since := cmp.Or(u.ReadsTrackedSince, u.ProcessTrackedSince)
-	return since == nil || account.UsageHistoryTooShort(*since, now)
+	return u.ReadsTrackedSince == nil || account.UsageHistoryTooShort(*u.ReadsTrackedSince, now)
 }
 
 // WaitEndsAt returns when the password will have gone unread for account.UsageWindow, if nobody reads it again. It returns zero if no
@@ -69,26 +68,11 @@ func (s Status) AppsMayNeedPassword() bool {
 	return s.Access != account.AccessToken && !s.PasswordUnused
 }
 
-// retirement returns the engine's decision on retiring the password of an integration whose token works. An older engine sends no decision,
-// so retirement then derives one from the reads of the password.
-func (s Status) retirement(now time.Time) account.RetirementReadiness {
-	switch {
-	case s.Retirement != "":
-		return s.Retirement
-	case len(s.Usage.RecentReaders(now)) > 0:
-		return account.RetirementRead
-	case s.Usage.LastRead == nil && s.Usage.HistoryTooShort(now):
-		return account.RetirementTooEarly
-	}
-	return account.RetirementPossible
-}
-
 // MigrationStep is the next action in an integration's migration from a password to tokens.
 type MigrationStep string
 
 // The steps, in their order.
 const (
-	StepUnknown MigrationStep = ""              // the engine is too old to support tokens
 	StepEnable  MigrationStep = "enable"        // the integration is disabled in Vault
 	StepSigner  MigrationStep = "signer"        // the integration needs a signer or a client secret
 	StepToken   MigrationStep = "token"         // the integration's token does not work
@@ -102,14 +86,12 @@ const (
 
 // MigrationSteps lists every step.
 func MigrationSteps() []MigrationStep {
-	return []MigrationStep{StepUnknown, StepEnable, StepSigner, StepToken, StepVerify, StepReaders, StepMove, StepWait, StepRemove, StepDone}
+	return []MigrationStep{StepEnable, StepSigner, StepToken, StepVerify, StepReaders, StepMove, StepWait, StepRemove, StepDone}
 }
 
 // NextMigrationStep returns the next step in the integration's migration to tokens.
-func (s Status) NextMigrationStep(now time.Time) MigrationStep {
+func (s Status) NextMigrationStep() MigrationStep {
 	switch {
-	case s.Access == "":
-		return StepUnknown
 	case s.Disabled:
 		return StepEnable
 	case s.Token == nil:
@@ -122,7 +104,7 @@ func (s Status) NextMigrationStep(now time.Time) MigrationStep {
 		return StepDone
 	}
 
-	switch s.retirement(now) {
+	switch s.Retirement {
 	case account.RetirementRead:
 		return StepReaders
 	case account.RetirementTokensUnread:

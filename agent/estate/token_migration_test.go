@@ -12,78 +12,33 @@ import (
 
 func TestNextStep(t *testing.T) {
 	t.Parallel()
-	now := *at("2026-12-01T00:00:00Z")
-	ago := func(d time.Duration) *time.Time {
-		then := now.Add(-d)
-		return &then
+	before := at("2026-12-01T00:00:00Z")
+	works := &estate.TokenAccessStatus{Signer: "fin", Severity: account.SeverityOK, Reason: account.ReasonLoggedIn, LastSuccess: before}
+	both := func(token *estate.TokenAccessStatus, retirement account.RetirementReadiness) estate.Status {
+		return estate.Status{Access: account.AccessBoth, Token: token, Retirement: retirement}
 	}
-	works := &estate.TokenAccessStatus{Signer: "fin", Severity: account.SeverityOK, Reason: account.ReasonLoggedIn, LastSuccess: ago(time.Hour)}
-	read := func(last time.Duration) estate.PasswordUsage {
-		return estate.PasswordUsage{
-			ProcessTrackedSince: ago(time.Hour),
-			LastRead:            ago(last),
-			Readers:             []estate.PasswordReader{{Name: "approle-gl", LastReadAt: *ago(last)}},
-		}
-	}
+	refused := &estate.TokenAccessStatus{Severity: account.SeverityCritical, LastSuccess: before}
+	troubled := &estate.TokenAccessStatus{Severity: account.SeverityWarning, Reason: account.ReasonSignerTrouble, LastSuccess: before}
 
 	reached := map[estate.MigrationStep]bool{}
 	for name, row := range map[string]struct {
 		status estate.Status
 		want   estate.MigrationStep
 	}{
-		"an engine without tokens": {estate.Status{}, estate.StepUnknown},
-		"no signer":                {estate.Status{Access: account.AccessPassword, Usage: read(0)}, estate.StepSigner},
-		"a token that was never tried": {
-			estate.Status{Access: account.AccessBoth, Token: &estate.TokenAccessStatus{Signer: "fin"}, Usage: read(0)}, estate.StepVerify,
-		},
-		"a token that is refused": {
-			estate.Status{
-				Access: account.AccessBoth, Token: &estate.TokenAccessStatus{Severity: account.SeverityCritical, LastSuccess: ago(time.Hour)},
-			},
-			estate.StepToken,
-		},
-		"a signer in trouble": {
-			estate.Status{
-				Access: account.AccessBoth,
-				Token:  &estate.TokenAccessStatus{Severity: account.SeverityWarning, Reason: account.ReasonSignerTrouble, LastSuccess: ago(time.Hour)},
-			},
-			estate.StepToken,
-		},
-		"read a moment ago":    {estate.Status{Access: account.AccessBoth, Token: works, Usage: read(time.Minute)}, estate.StepReaders},
-		"read within 35 days":  {estate.Status{Access: account.AccessBoth, Token: works, Usage: read(account.UsageWindow - 1)}, estate.StepReaders},
-		"not read for 35 days": {estate.Status{Access: account.AccessBoth, Token: works, Usage: read(account.UsageWindow)}, estate.StepRemove},
-		"never read, counted for long": {
-			estate.Status{Access: account.AccessBoth, Token: works, Usage: estate.PasswordUsage{ProcessTrackedSince: ago(account.UsageWindow)}},
-			estate.StepRemove,
-		},
-		"never read, counted for a day": {
-			estate.Status{Access: account.AccessBoth, Token: works, Usage: estate.PasswordUsage{ProcessTrackedSince: ago(account.Day)}},
-			estate.StepWait,
-		},
-		"never read, restarted today": {
-			estate.Status{
-				Access: account.AccessBoth, Token: works, Usage: estate.PasswordUsage{ProcessTrackedSince: &now, ReadsTrackedSince: ago(account.UsageWindow)},
-			},
-			estate.StepRemove,
-		},
-		"the engine says too early": {
-			estate.Status{Access: account.AccessBoth, Token: works, Usage: read(account.UsageWindow), Retirement: account.RetirementTooEarly},
-			estate.StepWait,
-		},
-		"no application reads tokens": {
-			estate.Status{Access: account.AccessBoth, Token: works, Usage: read(account.UsageWindow), Retirement: account.RetirementTokensUnread},
-			estate.StepMove,
-		},
-		"the engine has seen no module open": {
-			estate.Status{Access: account.AccessBoth, Token: works, Usage: read(account.UsageWindow), Retirement: account.RetirementNeedsTokens},
-			estate.StepVerify,
-		},
-		"no usage data":         {estate.Status{Access: account.AccessBoth, Token: works}, estate.StepWait},
-		"read by a monthly job": {estate.Status{Access: account.AccessBoth, Token: works, Usage: read(31 * account.Day)}, estate.StepReaders},
-		"disabled":              {estate.Status{Access: account.AccessToken, Token: works, Disabled: true}, estate.StepEnable},
-		"no password":           {estate.Status{Access: account.AccessToken, Token: works}, estate.StepDone},
+		"no signer":                          {estate.Status{Access: account.AccessPassword}, estate.StepSigner},
+		"a token that was never tried":       {both(&estate.TokenAccessStatus{Signer: "fin"}, account.RetirementNeedsTokens), estate.StepVerify},
+		"a token that is refused":            {both(refused, account.RetirementNeedsTokens), estate.StepToken},
+		"a signer in trouble":                {both(troubled, account.RetirementNeedsTokens), estate.StepToken},
+		"the engine has seen no module open": {both(works, account.RetirementNeedsTokens), estate.StepVerify},
+		"the password was read recently":     {both(works, account.RetirementRead), estate.StepReaders},
+		"no application reads tokens":        {both(works, account.RetirementTokensUnread), estate.StepMove},
+		"reads were counted too briefly":     {both(works, account.RetirementTooEarly), estate.StepWait},
+		"the retirement is possible":         {both(works, account.RetirementPossible), estate.StepRemove},
+		"the retirement is advised":          {both(works, account.RetirementAdvised), estate.StepRemove},
+		"disabled":                           {estate.Status{Access: account.AccessToken, Token: works, Disabled: true}, estate.StepEnable},
+		"no password":                        {estate.Status{Access: account.AccessToken, Token: works}, estate.StepDone},
 	} {
-		got := row.status.NextMigrationStep(now)
+		got := row.status.NextMigrationStep()
 		reached[got] = true
 		if got != row.want {
 			t.Errorf("%s: got %q, want %q", name, got, row.want)

@@ -68,8 +68,26 @@ func exportOf(t *testing.T, f fakeEngine, period Period, set int, more string) E
 	if err != nil {
 		t.Fatal(err)
 	}
+	if status.Users == nil {
+		status.Users = auditUsersOf(status)
+	}
+
 	mount := estate.Mount{Path: "m", ReportGeneratedAt: day(200), Statuses: []estate.Status{status}}
 	return Exporter{Engine: f, Mounts: []estate.Mount{mount}, Period: period, Progress: func(int, int, string) {}}
+}
+
+// auditUsersOf returns the audit_users of a status whose passwords were stored when they were set.
+func auditUsersOf(status estate.Status) (users []account.UserAuditFacts) {
+	for _, a := range status.Accounts() {
+		user := account.UserAuditFacts{Username: a.Username, MaxAgeSeconds: a.Rules.MaxAgeSeconds, MaxAgeFromDirectory: a.Rules.Source == "directory"}
+		if status.Access != account.AccessToken {
+			user.SetTime = *a.PasswordSet
+			user.FirstStoredAt = *a.PasswordSet
+			user.SetSource = a.PasswordSetSource
+		}
+		users = append(users, user)
+	}
+	return users
 }
 
 type document struct {
@@ -95,10 +113,24 @@ func write(t *testing.T, x Exporter) (d document, files map[string]*bytes.Buffer
 func event(kind account.AuditKind, on, set int, fields ...string) Event {
 	e := Event{Time: day(on), Kind: kind, EntryType: "integration", EntryName: "gl", Fields: fields}
 	e.Before = &account.PasswordAuditFacts{Policy: "p", MaxAgeSeconds: 90 * daySeconds, SetTime: day(set)}
+	e.Before.Users = []account.UserAuditFacts{{MaxAgeSeconds: 90 * daySeconds, SetTime: day(set), FirstStoredAt: day(set)}}
 	if kind == account.AuditRotation {
 		e.Result = account.ResultRotated
 	}
 	return e
+}
+
+// early returns the events as the first builds stored them, without facts about each user.
+func early(events ...Event) (stored []Event) {
+	for _, e := range events {
+		before := *e.Before
+		before.SetTime = before.Users[0].SetTime
+		before.SetSource = before.Users[0].SetSource
+		before.Users = nil
+		e.Before = &before
+		stored = append(stored, e)
+	}
+	return stored
 }
 
 func TestCompliance(t *testing.T) {
@@ -111,11 +143,13 @@ func TestCompliance(t *testing.T) {
 	failed := rotated(180, 150)
 	bare := rotated(180, 150)
 	corrected := event("change", 160, 150, "password_set_time")
-	failed.Result, bare.Before, corrected.Before.SetSource = account.ResultFailed, nil, "assumed"
+	failed.Result, bare.Before, corrected.Before.Users[0].SetSource = account.ResultFailed, nil, "assumed"
 	invalidated := event("change", 81, 0, "password_invalidated")
-	invalidated.Before.SetTime = time.Time{}
+	invalidated.Before.Users[0].SetTime = time.Time{}
 	replaced := rotated(160, 150)
 	replaced.Before = corrected.Before
+	backdated := rotated(170, 60)
+	backdated.Before.Users[0].FirstStoredAt = day(150)
 
 	inTime, late := []Event{rotated(70, -10), rotated(150, 70)}, []Event{rotated(150, 0)}
 	monthly := schedule{PeriodSeconds: 30 * daySeconds}
@@ -139,7 +173,7 @@ func TestCompliance(t *testing.T) {
 		"event without earlier state":       {events: []Event{created, bare}, want: RecordIncomplete},
 		"assumed age":                       {events: []Event{created}, status: `,"password_set_source":"assumed"`, want: AgeAssumed},
 		"corrected age":                     {events: []Event{created, corrected}, want: WithinPolicy},
-		"corrected age was too old":         {events: []Event{created, corrected, rotated(170, 60)}, to: 155, want: PasswordTooOld},
+		"corrected age was too old":         {events: []Event{created, corrected, backdated}, to: 155, want: PasswordTooOld},
 		"replaced before its age was known": {events: []Event{created, replaced}, want: AgeAssumed},
 		"old standby": {
 			events: inTime,
@@ -152,14 +186,24 @@ func TestCompliance(t *testing.T) {
 				`"password_set_time":"2026-07-01T00:00:00Z","password_set_source":"assumed"}`,
 			want: AgeAssumed,
 		},
-		"stated age was wrong": {events: []Event{created, event("change", 160, 150, "directory"), rotated(170, 60)}, to: 155, want: PasswordTooOld},
-		"new date for the same password": {
-			events: []Event{event("create", 50, 0), event("change", 130, 50, "password_set_time")}, from: 140,
+		"stated age was wrong":                            {events: []Event{created, event("change", 160, 150, "directory"), backdated}, to: 155, want: PasswordTooOld},
+		"early events, in time":                           {events: early(inTime...), want: WithinPolicy},
+		"early events, late":                              {events: early(late...), want: PasswordTooOld},
+		"early events, replaced before its age was known": {events: early(created, replaced), want: AgeAssumed},
+		"early events, failed rotation":                   {events: early(created, failed), schedule: monthly, want: RotationOverdue},
+		"early events, retired and not invalidated":       {events: early(event("change", 80, 0, "password")), status: `,"access":"token"`, want: NotInvalidated},
+		"early events, new date for the same password": {
+			events: early(event("create", 50, 0), event("change", 130, 50, "password_set_time"), rotated(150, 130)), from: 140,
 			want: PasswordTooOld,
 		},
-		"retired and not invalidated": {events: []Event{event("change", 80, 0, "password")}, status: `,"access":"token"`, want: NotInvalidated},
-		"retired and invalidated": {
-			events: []Event{event("change", 80, 0, "password"), invalidated}, from: 90, status: `,"access":"token"`,
+		"retired and not invalidated": {
+			events: []Event{event("change", 80, 0, "password")},
+			status: `,"access":"token","audit_users":[{"password_max_age":7776000,"password_retired":true,` +
+				`"password_set_time":"2026-01-01T00:00:00Z","password_held_since":"2026-01-01T00:00:00Z"}]`,
+			want: NotInvalidated,
+		},
+		"early events, retired and invalidated": {
+			events: early(event("change", 80, 0, "password"), invalidated), from: 90, status: `,"access":"token"`,
 			want: NoPassword,
 		},
 		"never expires":         {events: []Event{created}, status: `,"rules":{"password_max_age":0}`, want: NoLimit},
@@ -170,10 +214,13 @@ func TestCompliance(t *testing.T) {
 		"limit of a directory": {
 			events: []Event{created, policy(190, 30, schedule{})}, status: `,"rules":{"source":"directory"}`, want: WithinPolicy,
 		},
-		"limit lowered after the period":  {events: []Event{policy(120, 180, schedule{}), late[0]}, to: 100, want: WithinPolicy},
-		"schedule removed too late":       {events: []Event{created, policy(190, 90, monthly)}, want: RotationOverdue},
-		"slots before a new schedule":     {events: []Event{created, policy(195, 90, schedule{})}, schedule: schedule{Cron: "0 2 1 * *"}, want: WithinPolicy},
-		"on schedule":                     {events: []Event{created, rotated(181, 150)}, schedule: monthly, want: WithinPolicy},
+		"limit lowered after the period": {events: []Event{policy(120, 180, schedule{}), late[0]}, to: 100, want: WithinPolicy},
+		"schedule removed too late":      {events: []Event{created, policy(190, 90, monthly)}, want: RotationOverdue},
+		"slots before a new schedule":    {events: []Event{created, policy(195, 90, schedule{})}, schedule: schedule{Cron: "0 2 1 * *"}, want: WithinPolicy},
+		"on schedule": {
+			events: []Event{created, rotated(181, 150)}, schedule: monthly, status: `,"password_set_time":"2026-07-01T00:00:00Z"`,
+			want: WithinPolicy,
+		},
 		"failed rotation":                 {events: []Event{created, failed}, schedule: monthly, want: RotationOverdue},
 		"missed slot":                     {events: []Event{created}, schedule: schedule{Cron: "0 2 1 * *"}, want: RotationOverdue},
 		"schedule added later":            {events: []Event{created, policy(195, 90, schedule{})}, to: 190, schedule: monthly, want: WithinPolicy},

@@ -356,26 +356,10 @@ func (c *complianceCalculator) addUnreadable(t *integrationAuditTimeline, status
 
 // factsOf converts a status to the facts that an audit event would carry, so that both can be evaluated in the same way.
 func (c *complianceCalculator) factsOf(status estate.Status) *account.PasswordAuditFacts {
-	facts := &account.PasswordAuditFacts{
+	return &account.PasswordAuditFacts{
 		Policy:           status.Policy,
 		RotationSchedule: c.schedules[status.Policy],
 		ServerURL:        status.ServerURL,
 		Users:            status.Users,
 	}
-
-	// Older engines report no facts about the users, so those are derived from the accounts.
-	accounts := status.Accounts()
-	for _, a := range accounts[min(len(status.Users), len(accounts)):] {
-		user := account.UserAuditFacts{
-			Username:            a.Username,
-			MaxAgeSeconds:       a.Rules.MaxAgeSeconds,
-			MaxAgeFromDirectory: a.Rules.Source == "directory",
-		}
-		if status.Access != account.AccessToken {
-			user.SetTime = passwordSetAt(a)
-			user.SetSource = a.PasswordSetSource
-		}
-		facts.Users = append(facts.Users, user)
-	}
-	return facts
 }

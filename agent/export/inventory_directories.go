@@ -42,7 +42,7 @@ func (c *complianceCalculator) addDirectory(d estate.Directory, now time.Time) {
 	t.serverURL = d.URL
 	t.existsAtExport = true
 	t.deleted = time.Time{}
-	if len(d.Users) == 0 { // an older engine knows no age
+	if len(d.Users) == 0 { // the directory was deleted while the engine wrote its report
 		c.applyFactsAndJudge(t, nil, "", now)
 		return
 	}

@@ -10,7 +10,7 @@ import (
 func TestSummaryCountsEachVerdict(t *testing.T) {
 	created := event("create", 150, 0)
 	undated := event("rotation", 160, 150)
-	undated.Before.SetSource = "assumed"
+	undated.Before.Users[0].SetSource = "assumed"
 
 	for want, events := range map[[3]int][]Event{
 		{1, 0, 0}: {created},

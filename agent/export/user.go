@@ -55,9 +55,6 @@ type User struct {
 	SecretMaxAgeDays  int64     `json:"client_secret_max_age_days,omitempty"`
 }
 
-// passwordSetAt returns when the account's password was set, or zero if that is unknown.
-func passwordSetAt(a estate.Status) time.Time { return *cmp.Or(a.PasswordSet, &time.Time{}) }
-
 func (u *User) setClientSecret(facts account.UserAuditFacts) {
 	u.ClientSecretSetAt = facts.SetTime
 	u.SecretMaxAgeDays = facts.MaxAgeSeconds / int64(account.Day/time.Second)
@@ -79,11 +76,11 @@ func (u *User) fillFromStatus(status, a estate.Status) {
 		u.Signer = status.Token.Signer
 	}
 
-	if status.HasClientSecret() && len(status.Users) > 0 {
+	if status.HasClientSecret() {
 		u.setClientSecret(status.Users[0])
 	}
 	if status.Access != account.AccessToken {
-		u.PasswordSetAt = passwordSetAt(a)
+		u.PasswordSetAt = *cmp.Or(a.PasswordSet, &time.Time{})
 		u.PasswordDateSource = a.PasswordSetSource
 		u.MaxAgeDays = a.Rules.MaxAgeSeconds / int64(account.Day/time.Second)
 	}

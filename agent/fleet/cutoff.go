@@ -96,7 +96,7 @@ func passwordRotatedAfter(s estate.Status, username string, cutoff time.Time) bo
 }
 
 // passwordStoredByCutoff reports whether Vault first held the stored password of a user at or before the cutoff, even if it was stored again
-// since. It returns false for an older engine, which does not report that time; callers then rely on the history alone.
+// since. It returns false for a user without a stored password, who has no such time.
 func passwordStoredByCutoff(s estate.Status, username string, cutoff time.Time) bool {
 	return slices.ContainsFunc(s.Users, func(user account.UserAuditFacts) bool {
 		return user.Username == username && !user.FirstStoredAt.IsZero() && !user.FirstStoredAt.After(cutoff)

@@ -11,20 +11,13 @@ import (
 // A Send is the Write or Patch method of an engine.Client.
 type Send func(ctx context.Context, mount, path string, fields engine.Fields, out any) (warnings []string, err error)
 
-const noDryRunWarning = "this version of the engine has no dry run, so the values, the mount's rules and the lockout guard were not checked"
-
 // DryRun returns a Send that makes the engine validate a request without carrying it out. The request keeps its path and needs the same
-// capability, so Vault policies permit or deny it like the real one. If an older engine rejects the field dry_run, the Send returns a warning
-// and leaves out unchanged.
+// capability, so Vault policies permit or deny it like the real one.
 func DryRun(send Send) Send {
 	return func(ctx context.Context, mount, path string, fields engine.Fields, out any) ([]string, error) {
 		body := engine.Fields{"dry_run": true}
 		maps.Copy(body, fields)
-		warnings, err := send(ctx, mount, path, body, out)
-		if engine.IsUnknownFieldError(err, "dry_run") {
-			return []string{noDryRunWarning}, nil
-		}
-		return warnings, err
+		return send(ctx, mount, path, body, out)
 	}
 }
 

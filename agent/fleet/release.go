@@ -20,6 +20,12 @@ func ReleaseTasks(e *engine.Client, all estate.Snapshot, selected []estate.Statu
 	return append(releaseDirectories(e, all, selected, pods, countReset), Tasks(selected, release(e, pods, countReset))...)
 }
 
+// ReleaseNeedsOthers reports whether ReleaseTasks needs every integration of the mounts, and not only the selected ones that named holds.
+// It does if the selection could amount to a whole pod.
+func ReleaseNeedsOthers(named estate.Snapshot) bool {
+	return len(wholePodReleases(named, named.Statuses())) > 0
+}
+
 // release returns the action that releases one integration, unless the release of its pod has done so.
 func release(e *engine.Client, pods podReleases, countReset bool) Action {
 	return func(ctx context.Context, selected estate.Status, dryRun bool) Result {

@@ -53,13 +53,8 @@ func Retire(e *engine.Client, o RetireOptions) Action {
 			result = Resultf(Done, "removed the password from Vault")
 		}
 
-		switch {
-		case !o.Invalidate && result.Outcome != Unchanged:
+		if !o.Invalidate && result.Outcome != Unchanged {
 			result.Message += ", but not from Oracle"
-		case o.Invalidate && len(response.Users) == 0 && !s.HasClientSecret():
-			// An older engine returns no results for the users. With a client secret none are expected, as there is no password to
-			// invalidate.
-			result = result.and(Resultf(Unfinished, "this version of the engine does not prove an invalidation: upgrade it and run the command again"))
 		}
 
 		// The engine repeats the messages about some users as warnings.

@@ -94,7 +94,7 @@ func Set(e *engine.Client, fields engine.Fields) Action {
 		}
 
 		turnsRotationOn := fields["auto_rotate"] == true && stored["password_set"] == true
-		if turnsRotationOn && written.NextRotation == "" && !slices.Contains(warnings, noDryRunWarning) {
+		if turnsRotationOn && written.NextRotation == "" {
 			warnings = append(warnings, "no rotation is scheduled yet: check that it has a directory, "+
 				"and a policy with rotate_before_expiry, rotation_period or rotation_schedule that is not frozen")
 		}

@@ -163,8 +163,6 @@ func (t *targetMount) send(ctx context.Context, write fleet.Send, u User, name s
 	var written struct{ State account.State }
 	warnings, err := write(ctx, t.mount, "integrations/"+name, body, &written)
 	switch {
-	case engine.IsUnknownFieldError(err, "retry_refused"):
-		return fleet.Resultf(fleet.Failed, "this version of the engine cannot retry a rejected password: upgrade it, or omit --retry-refused")
 	case err != nil:
 		result := fleet.Failure(err)
 		result.Message = u.redact(strings.Replace(result.Message, usererror.SkipLoginHint, "Then run the import again.", 1))

@@ -145,10 +145,9 @@ func (s scrape) emitDirectory(mount, name string, directory estate.Directory) {
 	}
 }
 
-// emitTokenMigration emits the metrics on signers and on the migration from passwords to tokens. It emits nothing for older engines, which do
-// not report this data.
+// emitTokenMigration emits the metrics on signers and on the migration from passwords to tokens.
 func (s scrape) emitTokenMigration(label string, mount estate.Mount) {
-	if mount.IntegrationCountByAccess != nil {
+	if mount.IntegrationCountByAccess != nil { // a mount that was never read must not show zeros
 		for _, access := range account.AccessKinds() {
 			s.emitGauge(s.descs.integrationsByAccess, float64(mount.IntegrationCountByAccess[access]), label, string(access))
 		}

@@ -121,8 +121,7 @@ func TestLocksByEndedPasswordAreOneIncident(t *testing.T) {
 		ended   func(*estate.Status)
 	}{
 		{account.ReasonExpired, func(s *estate.Status) { s.DirectoryView.Expired = true }},
-		{account.ReasonSetElsewhere, func(s *estate.Status) { s.DirectoryHasNewerPassword = new(true) }},
-		{account.ReasonSetElsewhere, func(s *estate.Status) { s.RepairCommand = "vault patch m/integrations/gl password=-" }}, // an older engine
+		{account.ReasonSetElsewhere, func(s *estate.Status) { s.DirectoryHasNewerPassword = true }},
 	} {
 		between := tt.between
 		ended := tt.ended

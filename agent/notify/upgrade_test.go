@@ -27,7 +27,7 @@ func troubledEstate() estate.Snapshot {
 	}
 	replaced := func(s *estate.Status) {
 		s.RepairCommand = "oracle-financials-agent change-password " + s.Name
-		s.DirectoryHasNewerPassword = new(true)
+		s.DirectoryHasNewerPassword = true
 	}
 	ofDirectory := func(s *estate.Status) { s.Directory = "fusion" }
 

@@ -31,21 +31,25 @@ func Resolve(ctx context.Context, e Engine, mounts, texts []string) ([]Integrati
 
 // CorrectIntegrationNameCase returns a copy of texts with the letter case of integration names corrected. A name that does not exist is replaced by
 // MOUNT/NAME if exactly one integration matches it when case is ignored. Other texts are left for Resolve, as are all texts if the caller may
-// not read the report.
-func CorrectIntegrationNameCase(ctx context.Context, e Engine, mounts, texts []string) []string {
+// not read the report. The only error is that an engine is too old.
+func CorrectIntegrationNameCase(ctx context.Context, e Engine, mounts, texts []string) ([]string, error) {
 	readAll := sync.OnceValue(func() []estate.Status { return estate.Snapshot{Mounts: Read(ctx, e, mounts)}.Statuses() })
 	texts = slices.Clone(texts)
 	for i, text := range texts {
 		name, err := parseIntegrationRef(mounts, text)
-		searched := mounts
-		if name.Mount != "" {
-			searched = []string{name.Mount}
+		if err != nil {
+			continue
 		}
 
-		if err != nil || slices.ContainsFunc(searched, func(mount string) bool {
+		missing := true
+		for _, mount := range name.mountsAmong(mounts) {
 			_, err := e.Status(ctx, mount, name.Name)
-			return !engine.IsKind(err, engine.NotFound)
-		}) {
+			if engine.IsKind(err, engine.TooOld) {
+				return nil, err
+			}
+			missing = missing && engine.IsKind(err, engine.NotFound)
+		}
+		if !missing {
 			continue
 		}
 
@@ -54,7 +58,15 @@ func CorrectIntegrationNameCase(ctx context.Context, e Engine, mounts, texts []s
 		}
 	}
 
-	return texts
+	return texts, nil
+}
+
+// mountsAmong returns the mounts in which r may be: its own, or all if it names none.
+func (r IntegrationRef) mountsAmong(all []string) []string {
+	if r.Mount == "" {
+		return all
+	}
+	return []string{r.Mount}
 }
 
 // Find returns the integrations that have exactly this name, or else those whose names differ only in letter case. An empty r.Mount

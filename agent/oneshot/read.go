@@ -23,6 +23,45 @@ func Read(ctx context.Context, e Engine, mounts []string) []estate.Mount {
 	return read
 }
 
+// ReadNamed is like Read, but reads only the integrations that texts name as NAME or MOUNT/NAME, so that its cost does not grow with the
+// mounts. Their statuses lack the policy and the selected modules. It returns false if a request fails, or if no integration has exactly one
+// of the names; the result of Read then shows why.
+func ReadNamed(ctx context.Context, e Engine, mounts, texts []string) ([]estate.Mount, bool) {
+	found := map[string][]estate.Status{} // by mount
+	for _, text := range texts {
+		name, err := parseIntegrationRef(mounts, text)
+		if err != nil {
+			return nil, false
+		}
+
+		exists := false
+		for _, mount := range name.mountsAmong(mounts) {
+			switch status, err := e.Status(ctx, mount, name.Name); {
+			case err == nil:
+				found[mount] = append(found[mount], status)
+				exists = true
+			case !engine.IsKind(err, engine.NotFound):
+				return nil, false
+			}
+		}
+		if !exists {
+			return nil, false
+		}
+	}
+
+	// Only the report has Vault's time, the directories and the signers.
+	var read []estate.Mount
+	for _, path := range mounts {
+		page, err := e.ReadStatusReport(ctx, path, "", engine.AfterAll)
+		if err != nil {
+			return nil, false
+		}
+		page.Statuses = found[path]
+		read = append(read, estate.Mount{Path: path}.WithReport(page))
+	}
+	return read, true
+}
+
 // readPages reads all pages of a mount's report.
 func readPages(ctx context.Context, e Engine, mount string) ([]estate.ReportPage, error) {
 	var read []estate.ReportPage

@@ -13,6 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/oneshot"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 // statusIn returns a status with the phase and credential version, after applying each change.
@@ -174,10 +175,11 @@ func TestRotate(t *testing.T) {
 }
 
 // The engine answers a failed rotation with an error. If the status records the same failure, the rotation did start, and Rotate
-// returns the outcome NotRotated, as it does for older engines that answer with a status.
+// returns the outcome NotRotated.
 func TestRecordedRotationFailureIsNotRotated(t *testing.T) {
 	t.Parallel()
 	why := &engine.Fault{Kind: engine.Refused, Text: "nothing was rotated: the rules refused it (HTTP 400)"}
+	why.Details = usererror.Details{Code: usererror.RotationFailed, Failure: "policy_refused"}
 	for stored, want := range map[string]oneshot.RotationOutcome{
 		"policy_refused: the rules refused it (HTTP 400)": oneshot.NotRotated,
 		"directory_refused: it may not":                   "", // the failure of an earlier rotation

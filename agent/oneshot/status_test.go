@@ -322,8 +322,8 @@ func TestCaseIsIgnoredOnlyWithoutExactMatch(t *testing.T) {
 		},
 	}
 
-	got := oneshot.CorrectIntegrationNameCase(t.Context(), e, []string{"of"}, []string{"gl", "of/GL", "Gl", "AP", "of/Ap", "xx"})
-	if want := []string{"gl", "of/GL", "Gl", "of/ap", "of/ap", "xx"}; !slices.Equal(got, want) {
-		t.Errorf("got %v, want %v", got, want)
+	got, err := oneshot.CorrectIntegrationNameCase(t.Context(), e, []string{"of"}, []string{"gl", "of/GL", "Gl", "AP", "of/Ap", "xx"})
+	if want := []string{"gl", "of/GL", "Gl", "of/ap", "of/ap", "xx"}; err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %v and %v, want %v", got, err, want)
 	}
 }

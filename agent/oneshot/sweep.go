@@ -40,6 +40,13 @@ func Sweep(ctx context.Context, e Engine, mounts []string, dryRun bool, report f
 // sweep starts a sweep of one mount, and repeats its request until that sweep has ended. It calls report with each answer.
 func sweep(ctx context.Context, e Engine, mount string, dryRun bool, report func(estate.SweepProgress)) SweepResult {
 	swept := SweepResult{Mount: mount}
+
+	// A sweep's response does not show the engine's age. Any other fault of the report must not keep a due rotation from starting.
+	if _, err := e.ReadStatusReport(ctx, mount, "", engine.AfterAll); engine.IsKind(err, engine.TooOld) {
+		swept.ErrorText = err.Error()
+		return swept
+	}
+
 	request := engine.SweepRequest{Wait: sweepWait}
 	if dryRun {
 		request = engine.SweepRequest{DryRun: true}

@@ -25,6 +25,11 @@ func progress(due, remaining int, ended ...string) estate.SweepProgress {
 const stillRunning = "the sweep was still running when the time limit of the command ended, which --timeout sets: " +
 	"it continues in Vault, and the command status shows its result"
 
+// deniedReport fails, which must not stop a sweep.
+func deniedReport(context.Context, string, string) (estate.ReportPage, error) {
+	return estate.ReportPage{}, fault(engine.Denied)
+}
+
 func TestSweep(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
@@ -75,7 +80,7 @@ func TestSweep(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				e := &fakeEngine{sweep: func(ctx context.Context, _ string, n int) (estate.SweepProgress, error) {
+				e := &fakeEngine{report: deniedReport, sweep: func(ctx context.Context, _ string, n int) (estate.SweepProgress, error) {
 					if err := delay(ctx, test.latency); err != nil {
 						return estate.SweepProgress{}, err
 					}
@@ -93,8 +98,8 @@ func TestSweep(t *testing.T) {
 				if diff := cmp.Diff([]oneshot.SweepResult{test.want}, swept); diff != "" {
 					t.Error(diff)
 				}
-				if len(e.calls) != test.wantCalls || time.Since(start) != test.duration {
-					t.Errorf("%d requests in %s, want %d in %s", len(e.calls), time.Since(start), test.wantCalls, test.duration)
+				if len(e.requests) != test.wantCalls || time.Since(start) != test.duration {
+					t.Errorf("%d requests in %s, want %d in %s", len(e.requests), time.Since(start), test.wantCalls, test.duration)
 				}
 
 				for _, request := range e.requests {
@@ -118,7 +123,7 @@ func TestSweep(t *testing.T) {
 func TestMountsAreSweptConcurrently(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		e := &fakeEngine{sweep: func(ctx context.Context, mount string, _ int) (estate.SweepProgress, error) {
+		e := &fakeEngine{report: deniedReport, sweep: func(ctx context.Context, mount string, _ int) (estate.SweepProgress, error) {
 			if mount == "og" {
 				return estate.SweepProgress{}, fault(engine.NotFound)
 			}

@@ -43,7 +43,8 @@ func TestClientSecretIsNotTakenForSignerOrPassword(t *testing.T) {
 			wantText(t, byClass(own, "verdict")[0], headline)
 			wantText(t, section(t, own, "Facts"), "Client ID 4f5a6b", "Set 18 Dec 2025", "Version 3")
 			wantAbsent(t, own, "signer", "Signer", "ertificate", "pod is unreachable")
-			wantAbsent(t, own, "old password", "earlier password", "password 2", "0 reads")
+			wantAbsent(t, own, "old password", "earlier password", "password 2")
+			wantText(t, section(t, own, "Facts"), "0 reads")
 			wantAbsent(t, byClass(f.page(t, "/"), "steps")[0], "signer", "pod is unreachable")
 		})
 	}

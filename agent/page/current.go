@@ -67,6 +67,9 @@ func problemMayAffectTokens(r statusWithMount) bool {
 // stepRepair replaces a step of the move to tokens while the integration has a problem that must be repaired first.
 const stepRepair estate.MigrationStep = "repair"
 
+// stepUnknown replaces every step while the mount or the integration cannot be read.
+const stepUnknown estate.MigrationStep = ""
+
 // displayedMigrationSteps returns the steps that the page shows, in their order.
 func displayedMigrationSteps() []estate.MigrationStep {
 	return append([]estate.MigrationStep{stepRepair}, estate.MigrationSteps()...)
@@ -80,12 +83,12 @@ func impliesWorkingToken(step estate.MigrationStep) bool {
 // nextMigrationStep returns the next step of the move to tokens, or stepRepair if a problem must be repaired before that step. The end of
 // password logins is no such problem, because moving to tokens is its repair. The step is unknown while the mount or an entry
 // cannot be read, because it depends on whether the token works and on who has read the password since.
-func nextMigrationStep(r statusWithMount, now time.Time) estate.MigrationStep {
+func nextMigrationStep(r statusWithMount) estate.MigrationStep {
 	if !r.mount.Up || r.Unreadable() {
-		return estate.StepUnknown
+		return stepUnknown
 	}
 
-	step := r.NextMigrationStep(now)
+	step := r.NextMigrationStep()
 	failing := r.Critical() || (needsAttention(r) && !loginWorks(r))
 	switch {
 	case !failing, r.Reason == account.ReasonPasswordLoginsEnded, r.PasswordLoginsMaybeEnded:

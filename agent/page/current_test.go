@@ -15,7 +15,7 @@ import (
 // its token worked at the last check.
 func readyToRetire() fields {
 	return pagetest.OK("gl").With(pagetest.Signed("both")).With(fields{
-		"directory": "d", "password_expiry_time": pagetest.In(77 * day24), "usage": fields{"since": pagetest.In(-40 * day24)},
+		"password_retirement": "possible", "directory": "d", "password_expiry_time": pagetest.In(77 * day24),
 	})
 }
 
@@ -89,7 +89,7 @@ func TestOnlyRepairIsHighlighted(t *testing.T) {
 }
 
 func TestRetireIsNotHighlightedDuringWait(t *testing.T) {
-	gl := readyToRetire().With(fields{"usage": fields{"since": pagetest.In(-day24)}})
+	gl := readyToRetire().With(fields{"password_retirement": "too_early", "usage": fields{"since": pagetest.In(-day24)}})
 	if got := highlighted(fixtureOf(pagetest.Mount(t, "m", nil, gl)).page(t, "/integrations/m/gl")); len(got) > 0 {
 		t.Errorf("the page highlights %q", got)
 	}

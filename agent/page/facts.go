@@ -219,10 +219,9 @@ func tokenFacts(r statusWithMount, now time.Time) factPanel {
 		fact{Term: "Last accepted", At: momentOf(r.Token.LastSuccess, now)}, ends)
 }
 
-// usageFacts returns the Use panel, which counts the reads of the credential. The panel is empty for a client secret with no recorded read,
-// because an older engine does not count reads of client secrets, so a count of zero could be wrong.
-func usageFacts(r statusWithMount, s statusDetails, now time.Time) factPanel {
-	if s.Usage == nil || (r.HasClientSecret() && s.Usage.LastRead == nil) {
+// usageFacts returns the Use panel, which counts the reads of the credential.
+func usageFacts(s statusDetails, now time.Time) factPanel {
+	if s.Usage == nil {
 		return factPanel{}
 	}
 

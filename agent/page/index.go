@@ -27,7 +27,7 @@ type indexView struct {
 	OmittedProblemCount      int // the number of integrations whose problems are omitted because of maxIntegrationProblems
 	AllProblemsLink          string
 	Expiries                 *expiryHistogram
-	Migration                *migration // nil if no engine supports tokens
+	Migration                *migration // nil if the mounts that can be read have no integration
 	List                     integrationList
 	Directories              []directoryLine
 	Signers                  []signerLine

@@ -25,7 +25,7 @@ type integrationView struct {
 	Standby           *accountCard
 	LifetimeChart     *timelineChart
 	ChecksChart       *timelineChart
-	MigrationAdvice   *migrationAdvice // nil if the engine does not support tokens, or the mount cannot be read
+	MigrationAdvice   *migrationAdvice // nil if the mount or the integration cannot be read
 	Facts             []factPanel
 	LastRolesChange   fact // zero if no change of the user's roles is known
 	NoPassword        bool
@@ -69,7 +69,7 @@ func integrationOf(r statusWithMount, displayName string, history historyResult,
 			checkFacts(r, now),
 			guardFacts(r, s, now),
 			rotationFacts(r, now),
-			usageFacts(r, s, now),
+			usageFacts(s, now),
 			tokenFacts(r, now),
 		},
 		History:           eventLines(history.events, now),
@@ -79,8 +79,8 @@ func integrationOf(r statusWithMount, displayName string, history historyResult,
 
 	v.Facts = slices.DeleteFunc(v.Facts, func(p factPanel) bool { return len(p.Facts) == 0 || r.Unreadable() })
 
-	// If the engine supports tokens, the page shows the next step of the move to them.
-	if r.Access != "" && r.mount.Up && !r.Unreadable() {
+	// The page shows the next step of the move to tokens, if that is known.
+	if r.mount.Up && !r.Unreadable() {
 		step := migrationAdviceOf(r, now, len(r.Usage.Readers))
 		repairComesFirst := r.RepairCommand != "" || needsAttention(r)
 		step.Action.IsSecondary = step.Action.IsSecondary || repairComesFirst

@@ -219,9 +219,9 @@ func mountOptions(s estate.Snapshot, q query) []option {
 	return options
 }
 
-// stepOptions returns the options of the step filter, or nil if no engine supports tokens.
+// stepOptions returns the options of the step filter, or nil if there is nothing to filter.
 func stepOptions(all []statusWithMount, q query) []option {
-	if q.MigrationStep == "" && !slices.ContainsFunc(all, func(r statusWithMount) bool { return r.Access != "" }) {
+	if q.MigrationStep == "" && len(all) == 0 {
 		return nil
 	}
 	options := []option{
@@ -230,9 +230,7 @@ func stepOptions(all []statusWithMount, q query) []option {
 		{Value: stepPasswordNeeded, Label: "password still needed", Chosen: q.MigrationStep == stepPasswordNeeded},
 	}
 	for _, s := range displayedMigrationSteps() {
-		if s != estate.StepUnknown {
-			options = append(options, option{Value: string(s), Label: stepLabel(s), Chosen: q.MigrationStep == string(s)})
-		}
+		options = append(options, option{Value: string(s), Label: stepLabel(s), Chosen: q.MigrationStep == string(s)})
 	}
 	return options
 }

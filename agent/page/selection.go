@@ -99,7 +99,7 @@ func (q query) matches(r statusWithMount, now time.Time) bool {
 	case q.Severity != "" && q.Severity != severityAttention && string(displayedSeverity(r)) != q.Severity:
 		return false
 	}
-	return q.matchesMigrationStep(r, now)
+	return q.matchesMigrationStep(r)
 }
 
 func (q query) matchesSigner(l signerLine) bool {
@@ -124,7 +124,7 @@ func (q query) matchesSignerOrDirectory(mount string, severity tone, texts ...st
 	return searchOf(q).finds(append(texts, mount), []string{string(severity)})
 }
 
-func (q query) matchesMigrationStep(r statusWithMount, now time.Time) bool {
+func (q query) matchesMigrationStep(r statusWithMount) bool {
 	switch q.MigrationStep {
 	case "":
 		return true
@@ -132,7 +132,7 @@ func (q query) matchesMigrationStep(r statusWithMount, now time.Time) bool {
 		return r.AppsMayNeedPassword()
 	}
 
-	step := nextMigrationStep(r, now)
+	step := nextMigrationStep(r)
 	return string(step) == q.MigrationStep || (q.MigrationStep == stepUnfinished && step != estate.StepDone && r.Access != "")
 }
 

@@ -28,7 +28,7 @@ type passwordReader struct {
 
 // migrationAdviceOf returns the advice for r. The readers argument limits the number of readers listed.
 func migrationAdviceOf(r statusWithMount, now time.Time, readers int) migrationAdvice {
-	n := migrationAdvice{Step: nextMigrationStep(r, now), AccessKindText: accessText(r.Access), LastPasswordRead: momentOf(r.Usage.LastRead, now)}
+	n := migrationAdvice{Step: nextMigrationStep(r), AccessKindText: accessText(r.Access), LastPasswordRead: momentOf(r.Usage.LastRead, now)}
 	n.StepLabel = stepLabel(n.Step)
 	n.Tone = stepTone(n.Step)
 	n.migrationInstruction = instructionFor(r, n.Step)
@@ -83,7 +83,6 @@ func stepLabel(s estate.MigrationStep) string {
 		return "Remove the password"
 	case estate.StepDone:
 		return "Done"
-	case estate.StepUnknown:
 	}
 
 	return "Unknown"
@@ -95,8 +94,7 @@ func stepTone(s estate.MigrationStep) tone {
 		return toneWarning
 	case estate.StepDone:
 		return toneOK
-	case estate.StepEnable, estate.StepSigner, estate.StepVerify, estate.StepReaders, estate.StepMove, estate.StepWait, estate.StepRemove,
-		estate.StepUnknown:
+	case estate.StepEnable, estate.StepSigner, estate.StepVerify, estate.StepReaders, estate.StepMove, estate.StepWait, estate.StepRemove:
 	}
 	return toneQuiet
 }

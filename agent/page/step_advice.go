@@ -61,13 +61,10 @@ func instructionFor(r statusWithMount, step estate.MigrationStep) migrationInstr
 		return instruct(passwordRemovalAdvice(r), retireCommand(r), retirement)
 	case estate.StepDone:
 		return noPasswordInstruction(r)
-	case estate.StepUnknown:
 	}
 
-	if !r.mount.Up {
-		return instruct("The next step is not known while the mount cannot be read.", command{}, docsSection{"docs/runbook/README.md", "Symptoms and alerts"})
-	}
-	return instruct("The engine of this mount is too old to support tokens.", command{}, docsSection{"docs/upgrade.md", "Upgrade the engine"})
+	return instruct("The next step is not known while the mount or the integration cannot be read.", command{},
+		docsSection{"docs/runbook/README.md", "Symptoms and alerts"})
 }
 
 // moveApplicationAdvice says how an application changes to tokens. It has no command, because the engine would take the read by a person

@@ -65,7 +65,7 @@ const (
 	maxReaders         = 200
 )
 
-// migrationOf summarizes the migration to tokens in the mounts that can be read. It returns nil if none of them supports tokens.
+// migrationOf summarizes the migration to tokens in the mounts that can be read. It returns nil if they have no integration.
 func migrationOf(next passwordLoginsEndNotice, all []statusWithMount, q query, now time.Time) *migration {
 	counts := map[estate.MigrationStep]int{}
 	readers := map[readerID]int{}
@@ -74,12 +74,12 @@ func migrationOf(next passwordLoginsEndNotice, all []statusWithMount, q query, n
 	needed := 0
 	withToken := 0
 	for _, r := range all {
-		if r.Access == "" || !r.mount.Up { // without Access, its engine does not support tokens
+		if r.Access == "" || !r.mount.Up { // without Access, storage cannot read the integration's own entry
 			continue
 		}
 
 		total++
-		step := nextMigrationStep(r, now)
+		step := nextMigrationStep(r)
 		counts[step]++
 		// A problem that affects only the password leads to stepRepair only after the token has worked, so that still counts as working.
 		onlyPasswordNeedsRepair := step == stepRepair && affectsOnlyPassword(r.Reason)
@@ -163,7 +163,7 @@ func stepLines(counts map[estate.MigrationStep]int, q query) []migrationStepLine
 
 	var lines []migrationStepLine
 	for _, step := range displayedMigrationSteps() {
-		if n := counts[step]; n > 0 && step != estate.StepUnknown {
+		if n := counts[step]; n > 0 {
 			lines = append(lines, migrationStepLine{
 				Tone:  stepTone(step),
 				Count: formatInt(n),

@@ -14,8 +14,8 @@ func moving(t testing.TB) fixture {
 	return fixtureOf(pagetest.MountWith(t, "oracle-financials", fields{
 		"signers": []fields{pagetest.Signer("fin")}, "access": fields{"password": 2, "both": 4, "token": 1}, "password_end_time": "2027-03-31T00:00:00Z",
 	},
-		pagetest.OK("a-signer").With(fields{"access": "password"}).With(pagetest.ReadBy("approle", "kubernetes-erp")),
-		pagetest.OK("a-stranger").With(fields{"access": "password", "username": "O'Hara", "server_url": "https://fa-us2.fa.ocs.oraclecloud.com:8443"}),
+		pagetest.OK("a-signer").With(pagetest.ReadBy("approle", "kubernetes-erp")),
+		pagetest.OK("a-stranger").With(fields{"username": "O'Hara", "server_url": "https://fa-us2.fa.ocs.oraclecloud.com:8443"}),
 		pagetest.OK("b-token").With(pagetest.Signed("both")).With(fields{
 			"reason": "token_trouble", "severity": "warning",
 			"token": fields{
@@ -27,7 +27,8 @@ func moving(t testing.TB) fixture {
 		pagetest.OK("c-readers").With(pagetest.Signed("both")).With(pagetest.ReadBy("approle", "ldap-jo", "oidc-ann", "cron")),
 		pagetest.OK("d-wait").With(pagetest.Signed("both")).With(fields{"usage": fields{"since": pagetest.In(-day24)}}),
 		pagetest.OK("e-remove").With(pagetest.Signed("both")).With(fields{
-			"usage": fields{"since": pagetest.In(-9 * day24), "password_last_read_time": pagetest.In(-36 * day24)},
+			"password_retirement": "possible",
+			"usage":               fields{"since": pagetest.In(-9 * day24), "password_last_read_time": pagetest.In(-36 * day24)},
 		}),
 		pagetest.OK("f-done").With(pagetest.Signed("token")).With(fields{"password_expiry_time": nil}),
 	))
@@ -103,9 +104,6 @@ func TestMoveProgress(t *testing.T) {
 
 	if len(m.ProgressSegments) != 3 || width < 99.9 || width > 100.1 {
 		t.Errorf("the bar is %v", m.ProgressSegments)
-	}
-	if old := indexViewOf(healthy(t).Snapshot()).Migration; old != nil {
-		t.Errorf("an engine without tokens has a move: %+v", old)
 	}
 }
 

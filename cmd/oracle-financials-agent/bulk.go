@@ -120,7 +120,7 @@ func selectionArgs(selection *fleet.Selection) cobra.PositionalArgs {
 
 // targets holds the selected integrations, and the mounts from which they were selected.
 type targets struct {
-	all      estate.Snapshot
+	all      estate.Snapshot // may lack the other integrations; see readTargets
 	selected []estate.Status
 }
 
@@ -135,22 +135,35 @@ func (t targets) String() string {
 	return fleet.Abbreviate(names)
 }
 
+// readTargets returns the selected integrations. For exact names it reads no others, unless needsOthers says so of the named ones. A nil
+// needsOthers never does.
+func (c *connection) readTargets(ctx context.Context, selection fleet.Selection, needsOthers func(named estate.Snapshot) bool) (t targets, err error) {
+	enough := false
+	if selection.OnlyNames() {
+		t.all.Mounts, enough = oneshot.ReadNamed(ctx, c.engine, c.config.Mounts, selection.Names)
+	}
+	if !enough || (needsOthers != nil && needsOthers(t.all)) {
+		if t.all, err = c.readMounts(ctx); err != nil {
+			return targets{}, err
+		}
+	}
+
+	t.selected, err = selection.Select(t.all.Statuses())
+	return t, err
+}
+
 // selectionWork does a bulk command's work on the selected integrations. It returns an error only if it changed nothing.
 type selectionWork func(context.Context, *connection, targets) ([]fleet.Result, error)
 
-// onSelection returns the RunE function of a bulk command that acts on a selection.
-func (s *settings) onSelection(selection *fleet.Selection, work selectionWork) func(*cobra.Command, []string) error {
+// onSelection returns the RunE function of a bulk command that acts on a selection. It passes needsOthers to readTargets.
+func (s *settings) onSelection(selection *fleet.Selection, needsOthers func(estate.Snapshot) bool, work selectionWork) func(*cobra.Command, []string) error {
 	return func(cmd *cobra.Command, _ []string) error {
 		return s.bulk(cmd, func(ctx context.Context, c *connection) (fleet.Report, error) {
-			all, err := c.readMounts(ctx)
+			t, err := c.readTargets(ctx, *selection, needsOthers)
 			if err != nil {
 				return fleet.Report{}, err
 			}
-			selected, err := selection.Select(all.Statuses())
-			if err != nil {
-				return fleet.Report{}, err
-			}
-			results, err := work(ctx, c, targets{all, selected})
+			results, err := work(ctx, c, t)
 			return fleet.Report{Results: results}, err
 		})
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
+	"slices"
 	"sync"
 	"time"
 
@@ -84,11 +85,10 @@ func (s *settings) changePassword(cmd *cobra.Command, args []string) error {
 	}
 	defer stop()
 
-	var t targets
-	if t.all, err = c.readMounts(ctx); err != nil {
-		return err
-	}
-	if t.selected, err = (fleet.Selection{Names: args}).Select(t.all.Statuses()); err != nil {
+	t, err := c.readTargets(ctx, fleet.Selection{Names: args}, func(named estate.Snapshot) bool {
+		return slices.ContainsFunc(named.Statuses(), func(s estate.Status) bool { return estate.MayShareCause(s.State, s.Reason) })
+	})
+	if err != nil {
 		return err
 	}
 	if len(t.selected) > 1 {

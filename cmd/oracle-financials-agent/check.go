@@ -20,7 +20,7 @@ const checkTime = 15 * time.Minute
 
 func checkCommand(s *settings) *cobra.Command {
 	var selection fleet.Selection
-	plan := s.onSelection(&selection, func(ctx context.Context, c *connection, t targets) ([]fleet.Result, error) {
+	plan := s.onSelection(&selection, nil, func(ctx context.Context, c *connection, t targets) ([]fleet.Result, error) {
 		return c.runTasks(ctx, fleet.Tasks(t.selected, func(context.Context, estate.Status, bool) fleet.Result {
 			return fleet.Resultf(fleet.Planned, "would log in once, if the lockout guard allows it")
 		})), nil
@@ -110,7 +110,7 @@ func (c *connection) check(ctx context.Context, selection fleet.Selection) error
 	shown.Statuses = slices.DeleteFunc(shown.Statuses, func(s estate.Status) bool { return s.CheckInconclusive && s.OK() })
 	shown.Faults = slices.Concat(selected.Faults, shown.Faults, unverified)
 	if selection.OnlyNames() {
-		return c.show(c.detailed(ctx, shown))
+		return c.show(c.detailed(shown))
 	}
 
 	// The checks have asked the directories and signers, so their states from before are outdated.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -12,11 +13,14 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
 )
 
 // fakeVault serves responses from files. For example, vault/oracle-financials/status/gl.json is the response for that path.
 // gl.1.json is the response to the first request, gl.2.json to the second, and so on; the last one is repeated. In a file,
-// "http_status" sets a status other than 200, and a placeholder such as @now-90s@ becomes that time.
+// "http_status" sets a status other than 200, and a placeholder such as @now-90s@ becomes that time. Reports and statuses get
+// today's api_level, unless their file has one.
 type fakeVault struct {
 	*httptest.Server
 	folder string
@@ -85,10 +89,19 @@ func (v *fakeVault) next(path, request string) ([]byte, bool) {
 
 	for i := len(names) - 1; i >= 0; i-- {
 		if text, err := os.ReadFile(filepath.Join(v.folder, filepath.FromSlash(names[i]))); err == nil {
-			return expandTimes(text), true
+			return withAPILevel(path, expandTimes(text)), true
 		}
 	}
 	return nil, false
+}
+
+var hasAPILevel = regexp.MustCompile(`/(report$|(status|check|rotate|reconcile)/)`)
+
+func withAPILevel(path string, text []byte) []byte {
+	if !hasAPILevel.MatchString(path) || bytes.Contains(text, []byte(`"api_level"`)) {
+		return text
+	}
+	return bytes.Replace(text, []byte(`{"data":{`), fmt.Appendf(nil, `{"data":{"api_level":%d,`, account.APILevel), 1)
 }
 
 var timePlaceholder = regexp.MustCompile(`@now([+-][0-9a-z]+)?@`)

@@ -64,6 +64,11 @@ func (c *connection) move(ctx context.Context, name, to string, fingerprints []s
 		return fleet.Report{}, errors.New("a move belongs to one mount: name it with --mount")
 	}
 
+	all, err := c.readMounts(ctx)
+	if err != nil {
+		return fleet.Report{}, err
+	}
+
 	move, err := fleet.ReadMove(ctx, c.engine, c.config.Mounts[0], name)
 	if err != nil {
 		return fleet.Report{}, err
@@ -72,10 +77,6 @@ func (c *connection) move(ctx context.Context, name, to string, fingerprints []s
 		return fleet.Report{}, err
 	}
 
-	all, err := c.readMounts(ctx)
-	if err != nil {
-		return fleet.Report{}, err
-	}
 	if err := c.confirm(ctx, fmt.Sprintf("Send the logins of %s to %s?", move.From, move.TargetText()), "moved"); err != nil {
 		return fleet.Report{}, err
 	}

@@ -25,7 +25,7 @@ releases the pod's directories of type fusion.` + operatorHelp,
 		Example: `  oracle-financials-agent release gl-prod
   oracle-financials-agent release --pod abcd.fa.us2.oraclecloud.com`,
 		Args: selectionArgs(&selection),
-		RunE: s.onSelection(&selection, func(ctx context.Context, c *connection, t targets) ([]fleet.Result, error) {
+		RunE: s.onSelection(&selection, fleet.ReleaseNeedsOthers, func(ctx context.Context, c *connection, t targets) ([]fleet.Result, error) {
 			return c.runTasks(ctx, fleet.ReleaseTasks(c.engine, t.all, t.selected, countReset)), nil
 		}),
 	}

@@ -34,7 +34,7 @@ selected pods, whatever its exit code. docs/runbook/incidents.md explains how to
 		Example: `  oracle-financials-agent replace gl-prod --before now
   oracle-financials-agent replace --owner treasury --before 2026-11-03T14:00Z --yes`,
 		Args: selectionArgs(&selection),
-		RunE: s.onSelection(&selection, func(ctx context.Context, c *connection, t targets) ([]fleet.Result, error) {
+		RunE: s.onSelection(&selection, fleet.ReplaceNeedsOthers, func(ctx context.Context, c *connection, t targets) ([]fleet.Result, error) {
 			rotator, err := c.confirmRotations(ctx, t, before, "Replace all passwords of")
 			if err != nil {
 				return nil, err
@@ -66,7 +66,7 @@ Set --before to now, or to a time after the refresh ended. Passwords that were r
 time stay, so a second run with the same time does only the remaining work.` + operatorHelp,
 		Example: `  oracle-financials-agent recover --pod abcd-test.fa.us2.oraclecloud.com --before 2026-11-03T14:00Z`,
 		Args:    selectionArgs(&selection),
-		RunE: s.onSelection(&selection, func(ctx context.Context, c *connection, t targets) ([]fleet.Result, error) {
+		RunE: s.onSelection(&selection, nil, func(ctx context.Context, c *connection, t targets) ([]fleet.Result, error) {
 			if err := fleet.CheckOnePod(t.selected); err != nil {
 				return nil, err
 			}

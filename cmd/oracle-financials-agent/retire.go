@@ -28,7 +28,7 @@ then need not work. To invalidate a password a second time, add --force.` + oper
 		Example: `  oracle-financials-agent retire --signer fin --invalidate --dry-run
   oracle-financials-agent retire --signer fin --invalidate --yes`,
 		Args: selectionArgs(&selection),
-		RunE: s.onSelection(&selection, func(ctx context.Context, c *connection, t targets) ([]fleet.Result, error) {
+		RunE: s.onSelection(&selection, nil, func(ctx context.Context, c *connection, t targets) ([]fleet.Result, error) {
 			if err := c.confirm(ctx, fleet.RetireQuestion(t.selected, t.vaultTime()), "retired"); err != nil {
 				return nil, err
 			}

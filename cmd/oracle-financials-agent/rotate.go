@@ -50,7 +50,7 @@ run does only the remaining work. The time limit and the exit codes below apply 
 func rotateCommand(s *settings) *cobra.Command {
 	var selection fleet.Selection
 	var before string
-	rotateSelection := s.onSelection(&selection, func(ctx context.Context, c *connection, t targets) ([]fleet.Result, error) {
+	rotateSelection := s.onSelection(&selection, nil, func(ctx context.Context, c *connection, t targets) ([]fleet.Result, error) {
 		switch {
 		case c.flags.Changed("before"): // the operator has chosen the time
 		case len(selection.Names) == 1 && selection.OnlyNames(): // the dry run of a plain rotate NAME, which always rotates
@@ -132,7 +132,7 @@ func (c *connection) rotate(ctx context.Context, args []string) error {
 		Now:       clock.Now(),
 		Statuses:  []estate.Status{result.Status},
 	}
-	return c.showWithCode(c.detailed(ctx, shown), rotateCode(result))
+	return c.showWithCode(c.detailed(shown), rotateCode(result))
 }
 
 // explainLostResponse wraps a network error with a warning that the rotation may have started anyway.

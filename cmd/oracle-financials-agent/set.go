@@ -30,7 +30,7 @@ accept_broad_privilege.` + operatorHelp,
 			}
 			return selection.Validate()
 		},
-		RunE: s.onSelection(&selection, func(ctx context.Context, c *connection, t targets) ([]fleet.Result, error) {
+		RunE: s.onSelection(&selection, nil, func(ctx context.Context, c *connection, t targets) ([]fleet.Result, error) {
 			return c.runTasks(ctx, fleet.Tasks(t.selected, fleet.Set(c.engine, fields))), nil
 		}),
 	}

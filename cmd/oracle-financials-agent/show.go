@@ -1,14 +1,12 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"slices"
 
-	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/fleet"
 	"vault-plugin-secrets-oracle-financials/agent/oneshot"
@@ -70,24 +68,9 @@ func (c *connection) estateOfAnswers(answers []oneshot.StatusResult) output.Stat
 	return shown
 }
 
-// detailed returns shown with a view of each integration in place of the table. The status of a single integration lacks the user's name,
-// so detailed takes it from the mount's list. If the Vault token may not list, the view has no user.
-func (c *connection) detailed(ctx context.Context, shown output.StatusView) output.StatusView {
-	if c.format != output.Text {
-		return shown
-	}
-
-	shown.Detailed = true
-	accounts := map[string]map[string]engine.Account{} // by mount
-	for i, s := range shown.Statuses {
-		if _, asked := accounts[s.Mount]; !asked && s.Username == "" {
-			accounts[s.Mount], _ = c.engine.Accounts(ctx, s.Mount)
-		}
-		listed := accounts[s.Mount][s.Name]
-		shown.Statuses[i].Username = cmp.Or(s.Username, listed.Username)
-		shown.Statuses[i].ServerURL = cmp.Or(s.ServerURL, listed.ServerURL)
-	}
-
+// detailed returns shown with a view of each integration in place of the table.
+func (c *connection) detailed(shown output.StatusView) output.StatusView {
+	shown.Detailed = c.format == output.Text
 	return shown
 }
 

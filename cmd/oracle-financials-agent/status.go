@@ -70,7 +70,7 @@ The command stops after 1m, or after the time in --timeout.` + statusCodeHelp,
 			if err != nil {
 				return err
 			}
-			return c.show(c.detailed(ctx, c.estateOfAnswers(oneshot.Statuses(ctx, c.engine, names))))
+			return c.show(c.detailed(c.estateOfAnswers(oneshot.Statuses(ctx, c.engine, names))))
 		},
 	}
 

@@ -55,6 +55,12 @@ func onTerminal(t *testing.T, width uint16, environ map[string]string, args ...s
 	return strings.ReplaceAll(<-seen, "\r\n", "\n")
 }
 
+func TestChangePasswordRefusesOlderEngine(t *testing.T) {
+	_, screen := terminal(t, 80)
+	defer screen.Close()
+	newWatchedMount(t).wantRefusalOfOlderEngine(t, screen, "change-password gl --timeout 30s")
+}
+
 const twoIntegrations = `{"data":{"generated_time":"@now@","revision":"A-1","full":true,"counts":{"ok":1,"locked":1},"integrations":[
 {"name":"ap-prod","state":"locked","severity":"critical","reason":"locked",
  "message":"The directory shows the account as locked: unlock it.","username":"INT_AP","next_check_time":"@now-1m@"},

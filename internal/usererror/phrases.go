@@ -1,7 +1,7 @@
 package usererror
 
-// Released agents recognize these phrases in the engine's responses, so they must not change. TestReleasedPhrasesStay in package backend
-// lists all such phrases.
+// The agent replaces or removes these parts of an error, which have no code of their own. It must work with the engine's next version, so
+// they must not change. TestReleasedPhrasesStay in package backend lists all such phrases.
 const (
 	// SkipLoginHint ends the error of a write that could not reach Oracle. Commands without that field replace it.
 	SkipLoginHint = "To store it anyway, send verify_connection=false."

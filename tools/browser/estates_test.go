@@ -37,7 +37,7 @@ func nearDeadline(n int) func(testing.TB) pagetest.Agent {
 	return func(t testing.TB) pagetest.Agent {
 		var all []fields
 		for i := range n {
-			one := pagetest.OK(fmt.Sprintf("gl-%04d", i)).With(fields{"access": "password"})
+			one := pagetest.OK(fmt.Sprintf("gl-%04d", i))
 			switch i % 15 {
 			case 1:
 				one = one.With(pagetest.Because(account.ReasonDisabledInVault)).With(fields{"disabled": true})
@@ -56,8 +56,8 @@ func nearDeadline(n int) func(testing.TB) pagetest.Agent {
 // states.
 func moving(t testing.TB) pagetest.Agent {
 	all := []fields{
-		pagetest.OK("ap-prod").With(fields{"access": "password"}).With(pagetest.ReadBy("approle-ap", "kubernetes-erp-payables")),
-		pagetest.OK("ar-billing").With(fields{"access": "password", "server_url": "https://fa-us2.fa.ocs.oraclecloud.com"}).With(pagetest.ReadBy("approle-ar")),
+		pagetest.OK("ap-prod").With(pagetest.ReadBy("approle-ap", "kubernetes-erp-payables")),
+		pagetest.OK("ar-billing").With(fields{"server_url": "https://fa-us2.fa.ocs.oraclecloud.com"}).With(pagetest.ReadBy("approle-ar")),
 		pagetest.OK("cm-treasury").With(pagetest.Signed("both")).With(fields{
 			"reason": "token_trouble", "severity": "warning",
 			"message": "The login works by password, but not by token: " +
@@ -72,7 +72,8 @@ func moving(t testing.TB) pagetest.Agent {
 			"ldap-jo", "oidc-ann@example.com", "cron-month-end", "jwt-gitlab")),
 		pagetest.OK("gl-apac").With(pagetest.Signed("both")).With(fields{"usage": fields{"since": pagetest.In(-day)}}),
 		pagetest.OK("gl-emea").With(pagetest.Signed("both")).With(fields{
-			"usage": fields{"since": pagetest.In(-40 * day), "password_last_read_time": pagetest.In(-38 * day)},
+			"password_retirement": "possible",
+			"usage":               fields{"since": pagetest.In(-40 * day), "password_last_read_time": pagetest.In(-38 * day)},
 		}),
 		pagetest.OK("gl-prod").With(pagetest.Signed("token")).With(fields{"password_expiry_time": nil, "password_set_time": nil}),
 	}

@@ -31,7 +31,7 @@ func refusedOnSixPods(t testing.TB) pagetest.Agent {
 
 	var all []fields
 	for i := range 100 {
-		user := pagetest.OK(fmt.Sprint("cm-", i)).With(fields{"access": "password", "owner": "Treasury"})
+		user := pagetest.OK(fmt.Sprint("cm-", i)).With(fields{"owner": "Treasury"})
 		if i < 6 {
 			user = user.With(refused).With(fields{"server_url": fmt.Sprintf("https://fa-eqxz-dev%d.fa.ocs.oraclecloud.com", i)})
 		}

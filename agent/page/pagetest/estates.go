@@ -196,7 +196,7 @@ func Many(t testing.TB, n int) Agent {
 
 		switch i % 3 {
 		case 0:
-			one = one.With(Fields{"access": "password"}).With(ReadBy(fmt.Sprintf("approle-%d", i%40)))
+			one = one.With(ReadBy(fmt.Sprintf("approle-%d", i%40)))
 		case 1:
 			one = one.With(Signed("both")).With(ReadBy("kubernetes-erp", "approle"))
 		default:

@@ -40,7 +40,7 @@ func OK(name string) Fields {
 		"name": name, "state": "ok", "severity": "ok", "reason": "logged_in", "confidence": "confirmed",
 		"message": "The login works, and every selected module answers.", "state_since": In(-53 * day), "event_seq": 4, "credential_version": 3,
 		"username": "svc_" + strings.ReplaceAll(name, "-", "_"), "server_url": "https://fa-eqxz-prod.fa.ocs.oraclecloud.com",
-		"policy": "default", "modules_selected": []string{"GL", "AP", "AR"},
+		"access": "password", "policy": "default", "modules_selected": []string{"GL", "AP", "AR"},
 		"password_set_time": In(-53*day - 5*time.Hour), "password_set_source": "engine", "password_expiry_time": In(36*day + 19*time.Hour),
 		"last_check_time": In(-22 * time.Minute), "last_success_time": In(-22 * time.Minute), "next_check_time": In(35 * time.Minute),
 		"last_rotation_time": In(-53*day - 5*time.Hour), "next_rotation_time": In(22 * day),
@@ -54,7 +54,9 @@ func OK(name string) Fields {
 			"base_url_confirmed": "pass",
 		},
 		"rules": Fields{"password_max_age": 90 * 86400, "expiry_warning": 14 * 86400, "lock_threshold": 5, "source": "directory"},
-		"usage": Fields{"reads_24h": 1312, "readers_24h": 4, "since": In(-9 * day), "last_read_time": In(-3 * time.Minute)},
+		"usage": Fields{
+			"reads_24h": 1312, "readers_24h": 4, "since": In(-9 * day), "last_read_time": In(-3 * time.Minute), "password_reads_since": In(-9 * day),
+		},
 		"directory_view": Fields{
 			"observed_time": In(-22 * time.Minute), "found": true, "active": true, "locked": false, "expired": false, "must_change": false,
 			"login_attempts": 0, "password_set_time": In(-53*day - 5*time.Hour), "roles": []string{"Financial Integration Specialist"},
@@ -99,15 +101,20 @@ func unreachable(host string) Fields {
 	}
 }
 
-// Signed returns the fields of an integration that has a signer and a working token.
+// Signed returns the fields of an integration that has a signer and a working token. If it has a password too, reads of that have been
+// recorded too briefly for its retirement.
 func Signed(access string) Fields {
-	return Fields{"access": access, "token": Fields{
+	signed := Fields{"access": access, "token": Fields{
 		"signer": "fin", "state": "ok", "severity": "ok", "reason": "logged_in", "message": "Gets in, and every selected module answers.",
 		"last_success_time": In(-22 * time.Minute), "certificate_expiry_time": In(340 * day),
 	}}
+	if access == "both" {
+		signed["password_retirement"] = account.RetirementTooEarly
+	}
+	return signed
 }
 
-// ReadBy returns the usage field of a password that the named clients read: the first an hour ago, and each
+// ReadBy returns the fields of a password that the named clients read: the first an hour ago, and each
 // of the others a day earlier than the one before it.
 func ReadBy(names ...string) Fields {
 	var readers []Fields
@@ -117,8 +124,8 @@ func ReadBy(names ...string) Fields {
 			"time": In(-time.Hour - time.Duration(i)*day),
 		})
 	}
-	return Fields{"usage": Fields{
-		"since": In(-9 * day), "last_read_time": In(-time.Hour), "reads_24h": 23, "readers_24h": 1,
+	return Fields{"password_retirement": account.RetirementRead, "usage": Fields{
+		"since": In(-9 * day), "password_reads_since": In(-9 * day), "last_read_time": In(-time.Hour), "reads_24h": 23, "readers_24h": 1,
 		"password_last_read_time": In(-time.Hour), "password_readers": readers,
 	}}
 }
