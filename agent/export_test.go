@@ -57,19 +57,4 @@ func RecordAfter(a *Agent, mount string, page estate.ReportPage, happened func()
 // Mount returns the mount as it appears in a snapshot.
 func (k mountState) Mount() estate.Mount { return k.mount }
 
-// Read reads a report page by page, as a poll does.
-func Read(since string, page func(since, after string) (estate.ReportPage, error)) ([]estate.ReportPage, error) {
-	r := reportPageCollector{sinceRevision: since}
-	for done := false; !done; {
-		came, err := page(r.next())
-		if err != nil {
-			return nil, err
-		}
-		if r, done, err = r.withPage(came); err != nil {
-			return nil, err
-		}
-	}
-	return r.pages, nil
-}
-
 var CertStamp = certStamp

@@ -48,14 +48,11 @@ func (a *Agent) runPollLoop(ctx context.Context, g *configGeneration, work *sync
 			work.Go(func() { a.poll(ctx, g, slots, mount) })
 		}
 
-		timer := time.NewTimer(nextTick(first, g.config.Interval, a.pollOffsetFraction, now).Sub(now))
 		select {
-		case <-timer.C:
+		case <-time.After(nextTick(first, g.config.Interval, a.pollOffsetFraction, now).Sub(now)):
 		case <-g.replaced:
-			timer.Stop()
 			return
 		case <-ctx.Done():
-			timer.Stop()
 			return
 		}
 	}

@@ -51,9 +51,6 @@ func (m mountState) afterPoll(result pollResult) mountState {
 func statesFor(before []mountState, mounts []string) []mountState {
 	var all []mountState
 	for _, path := range mounts {
-		if slices.ContainsFunc(all, func(m mountState) bool { return m.mount.Path == path }) {
-			continue
-		}
 		kept := mountState{mount: estate.Mount{Path: path, ReadFault: "the mount has not been read yet"}}
 		if i := slices.IndexFunc(before, func(m mountState) bool { return m.mount.Path == path }); i >= 0 {
 			kept = before[i]

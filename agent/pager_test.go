@@ -61,7 +61,7 @@ func TestReportIsReadPageByPage(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			var requests []string
-			got, err := agent.Read(row.since, func(since, after string) (estate.ReportPage, error) {
+			got, err := engine.ReadAllPages(row.since, func(since, after string) (estate.ReportPage, error) {
 				requests = append(requests, since+" "+after)
 				if len(requests) > len(row.give) {
 					return estate.ReportPage{}, errors.New("one page too many was asked for")
@@ -110,7 +110,7 @@ func TestPagerConvergesDespiteChangesBetweenPages(t *testing.T) {
 		}
 
 		look := func(meanwhile func()) {
-			pages, err := agent.Read(known.Revision, func(since, after string) (estate.ReportPage, error) {
+			pages, err := engine.ReadAllPages(known.Revision, func(since, after string) (estate.ReportPage, error) {
 				if rapid.IntRange(0, 9).Draw(t, "luck") == 0 {
 					return estate.ReportPage{}, errors.New("the connection was reset")
 				}

@@ -53,12 +53,7 @@ func readAndSweepWithRetry(ctx context.Context, conn *vaultSession, t pollTarget
 	for pause := minRetryDelay; ; pause = min(2*pause, maxRetryDelay) {
 		result := readReportAndSweepIfDue(ctx, conn.Engine, t)
 		result.at = clock.Monotonic()
-		if !mayBeDeniedBeforeLogin(result, conn.startedAt) {
-			return result
-		}
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
+		if !mayBeDeniedBeforeLogin(result, conn.startedAt) || !clock.Sleep(ctx, pause) {
 			return result
 		}
 	}
@@ -82,10 +77,9 @@ func readReportAndSweepIfDue(ctx context.Context, conn Engine, t pollTarget) pol
 		return pollResult{pages: pages, noWorkDue: true}
 	}
 
-	sweepErr := withTimeout(ctx, func(ctx context.Context) error {
-		_, err := conn.Sweep(ctx, t.mount, engine.SweepRequest{})
-		return err
-	})
+	sweepCtx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	_, sweepErr := conn.Sweep(sweepCtx, t.mount, engine.SweepRequest{})
 
 	// The report shows overdue work, which the sweep has just started. Read the report again, so that this work is not announced as late.
 	if sweepErr == nil && time.Duration(backlog.LagSeconds)*time.Second > account.OverdueDelay {
@@ -95,29 +89,11 @@ func readReportAndSweepIfDue(ctx context.Context, conn Engine, t pollTarget) pol
 }
 
 func readReport(ctx context.Context, conn Engine, t pollTarget) ([]estate.ReportPage, error) {
-	report := reportPageCollector{sinceRevision: t.lastReportRevision}
-	for done := false; !done; {
-		var page estate.ReportPage
-		err := withTimeout(ctx, func(ctx context.Context) (err error) {
-			since, after := report.next()
-			page, err = conn.ReadStatusReport(ctx, t.mount, since, after)
-			return err
-		})
-		if err != nil {
-			return nil, err
-		}
-		if report, done, err = report.withPage(page); err != nil {
-			return nil, err
-		}
-	}
-
-	return report.pages, nil
-}
-
-func withTimeout(ctx context.Context, request func(context.Context) error) error {
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
-	defer cancel()
-	return request(ctx)
+	return engine.ReadAllPages(t.lastReportRevision, func(since, after string) (estate.ReportPage, error) {
+		ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+		defer cancel()
+		return conn.ReadStatusReport(ctx, t.mount, since, after)
+	})
 }
 
 // storeAndLogPoll applies the result of a poll and logs the changes.

@@ -22,12 +22,7 @@ func (r refusals) with(refused Credential, blockedUntil time.Time) refusals {
 }
 
 func (r refusals) contains(got Credential) bool {
-	for _, old := range r {
-		if got.same(old.Credential) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(r, func(old refusal) bool { return got.same(old.Credential) })
 }
 
 // blockedUntil returns when the Client may again send tokens for got.Username. It returns the zero time if no block is recorded.

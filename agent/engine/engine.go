@@ -14,13 +14,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-const (
-	// requestTimeout covers the 45 seconds that the engine may spend on a request, plus a margin for Vault and the network. With a shorter
-	// timeout, the agent could give up before it receives the result of a rotation.
-	requestTimeout = 55 * time.Second
-	// maxWait is the largest value that the engine accepts for the "wait" parameter of a sweep.
-	maxWait = 10 * time.Second
-)
+// requestTimeout covers the 45 seconds that the engine may spend on a request, plus a margin for Vault and the network. With a shorter
+// timeout, the agent could give up before it receives the result of a rotation.
+const requestTimeout = 55 * time.Second
 
 var namePattern = regexp.MustCompile(`^\w[\w.-]*$`)
 
@@ -57,26 +53,13 @@ func (c *Client) SetQuotaWait(maxWait time.Duration, onQuotaWait func()) *Client
 type SweepRequest struct {
 	Wait   time.Duration // how long the engine may wait for the sweep to finish before responding; whole seconds, at most 10
 	DryRun bool          // only list the work that is due
-	Limit  int           // the maximum number of integrations, or 0 for no limit
 }
 
 // Sweep starts the due checks and rotations, unless a sweep is already running. It returns the progress of the new or running sweep.
 func (c *Client) Sweep(ctx context.Context, mount string, request SweepRequest) (estate.SweepProgress, error) {
-	var data json.RawMessage
-	_, err := c.Write(ctx, mount, "sweep", Fields{
-		"wait":    int(min(max(request.Wait, 0), maxWait) / time.Second),
-		"dry_run": request.DryRun,
-		"limit":   max(request.Limit, 0),
-	}, &data)
-	if err != nil {
-		return estate.SweepProgress{}, err
-	}
-
-	progress, err := estate.ParseSweepProgress(mount, data)
-	if err != nil {
-		return estate.SweepProgress{}, undecodableResponseFault(err)
-	}
-	return progress, nil
+	progress := estate.SweepProgress{Mount: mount}
+	_, err := c.Write(ctx, mount, "sweep", Fields{"wait": int(request.Wait / time.Second), "dry_run": request.DryRun}, &progress)
+	return progress, err
 }
 
 // Status returns the last known status of an integration.

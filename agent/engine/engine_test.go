@@ -136,15 +136,11 @@ func TestRequestsAndResponses(t *testing.T) {
 				err = fmt.Errorf("got %+v", got)
 			}
 			return err
-		}, request{method: "PUT", path: "/v1/oracle-financials/sweep", body: map[string]any{"wait": 0.0, "dry_run": false, "limit": 0.0}}},
-		"dry run with a limit": {progress, func(e *engine.Client) error {
-			_, err := e.Sweep(t.Context(), "m", engine.SweepRequest{Wait: time.Minute, DryRun: true, Limit: 3})
+		}, request{method: "PUT", path: "/v1/oracle-financials/sweep", body: map[string]any{"wait": 0.0, "dry_run": false}}},
+		"dry run with a wait": {progress, func(e *engine.Client) error {
+			_, err := e.Sweep(t.Context(), "m", engine.SweepRequest{Wait: 10 * time.Second, DryRun: true})
 			return err
-		}, request{method: "PUT", path: "/v1/m/sweep", body: map[string]any{"wait": 10.0, "dry_run": true, "limit": 3.0}}},
-		"sweep with negative values": {progress, func(e *engine.Client) error {
-			_, err := e.Sweep(t.Context(), "m", engine.SweepRequest{Wait: -time.Second, Limit: -1})
-			return err
-		}, request{method: "PUT", path: "/v1/m/sweep", body: map[string]any{"wait": 0.0, "dry_run": false, "limit": 0.0}}},
+		}, request{method: "PUT", path: "/v1/m/sweep", body: map[string]any{"wait": 10.0, "dry_run": true}}},
 		"a status": {respond(200, statusAnswer), func(e *engine.Client) error {
 			got, err := e.Status(t.Context(), "m", "gl-prod")
 			if err == nil && (got.Name != "gl-prod" || got.Mount != "m" || got.LastEventSeq != 9007199254740993 || *got.ExpiryDays != 31) {

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"context"
+	"fmt"
 	"net/url"
 	"strconv"
 
@@ -19,8 +20,41 @@ const smallestPage = 4
 // AfterAll sorts after every valid name. The page of a report that follows it has no integration, and so only what concerns the whole mount.
 const AfterAll = "~"
 
-// IsLast reports whether page is the last page of a report.
-func IsLast(page estate.ReportPage) bool { return !page.More && len(page.Statuses) < PageSize }
+// ReadAllPages calls readPage until a report is complete, and returns its pages. An empty since asks for the full report.
+//
+// If the engine no longer knows the revision since, it answers with a full report. If that happens after the first page, the pages so far
+// are discarded, and the report is read again from the start.
+func ReadAllPages(since string, readPage func(since, after string) (estate.ReportPage, error)) ([]estate.ReportPage, error) {
+	var pages []estate.ReportPage
+	for after := ""; ; {
+		page, err := readPage(since, after)
+		if err != nil {
+			return nil, err
+		}
+
+		if since != "" && page.Full {
+			if len(pages) > 0 {
+				return ReadAllPages("", readPage)
+			}
+			since = ""
+		}
+
+		page.Full = since == "" // a report without a base revision is always full
+		pages = append(pages, page)
+		if !page.More && len(page.Statuses) < PageSize {
+			return pages, nil
+		}
+
+		last := page.Statuses[len(page.Statuses)-1].Name
+		if last <= after {
+			return nil, &Fault{
+				Kind: Broken,
+				Text: fmt.Sprintf("a page of the report ends with %q, which is not after %q where it began: report this as an error in the engine", last, after),
+			}
+		}
+		after = last
+	}
+}
 
 // ReadStatusReport reads one page of a mount's report. A nonempty "since" limits the report to changes after that revision. The "after"
 // argument is the name of the last integration on the previous page.

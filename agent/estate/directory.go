@@ -3,7 +3,6 @@ package estate
 import (
 	"cmp"
 	"encoding/json"
-	"fmt"
 	"slices"
 	"time"
 
@@ -129,16 +128,4 @@ func (d Directory) Advice() (message, action string) {
 	message = "Applications are not affected yet. The directory's own password was not rotated: " + explanation +
 		". Solve that, then let a Vault administrator rotate it again."
 	return message, shell.Mount(d.Mount).Write("directories/" + d.Name + "/rotate")
-}
-
-func readDirectories(mount string, rows []json.RawMessage) ([]Directory, error) {
-	var directories []Directory
-	for _, row := range rows {
-		directory := Directory{Mount: mount, Raw: row}
-		if err := json.Unmarshal(row, &directory); err != nil {
-			return nil, fmt.Errorf("read the report of %s: a directory: %w", mount, err)
-		}
-		directories = append(directories, directory)
-	}
-	return directories, nil
 }

@@ -79,6 +79,7 @@ func (s Status) ReminderFacts(now time.Time) wording.ReminderFacts {
 		Mount:                       shell.Mount(s.Mount),
 		Name:                        s.Name,
 		Username:                    s.Username,
+		Expiry:                      orZero(s.Expiry),
 		ExpiresByPolicyOnly:         s.ExpiresByPolicyOnly(),
 		AgeAssumed:                  s.ExpiryFromAssumedAge(now),
 		Frozen:                      s.Frozen,
@@ -88,9 +89,6 @@ func (s Status) ReminderFacts(now time.Time) wording.ReminderFacts {
 		PasswordUnused:              s.PasswordUnused,
 		Retirable:                   s.Retirement == account.RetirementAdvised,
 		OmitChangePasswordCommand:   s.RotationInProgress() || onlyTokensRead,
-	}
-	if s.Expiry != nil {
-		r.Expiry = *s.Expiry
 	}
 	if s.State == account.StateOK && s.OK() && s.Rules.ExpiryWarningSeconds != nil {
 		if warns := r.Expiry.Add(-time.Duration(*s.Rules.ExpiryWarningSeconds) * time.Second); now.Before(warns) {

@@ -36,11 +36,11 @@ const (
 // daemon is a fake agent that also provides metrics.
 type daemon struct{ pagetest.Agent }
 
-func (daemon) ReloadedOK() bool                           { return true }
-func (daemon) TokenExpiry() (time.Time, bool)             { return time.Time{}, false }
-func (daemon) Notifications() []metrics.NotificationCount { return nil }
-func (daemon) Waiting() []metrics.ReceiverBacklog         { return nil }
-func (daemon) Stored() bool                               { return true }
+func (daemon) ReloadedOK() bool                      { return true }
+func (daemon) TokenExpiry() (time.Time, bool)        { return time.Time{}, false }
+func (daemon) Notifications() []notify.DeliveryCount { return nil }
+func (daemon) Waiting() []notify.Backlog             { return nil }
+func (daemon) Stored() bool                          { return true }
 
 // outputs holds what each output says about the mount m, whose only integration is gl.
 type outputs struct {

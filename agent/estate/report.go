@@ -10,21 +10,22 @@ import (
 
 // ReportPage is one page of a response from a mount's report path. It holds either the full state or only changes.
 type ReportPage struct {
-	Generated                time.Time
-	Revision                 string // identifies this state; pass the first page's Revision as "since" to get later changes
-	Full                     bool   // the report is the full state, not a list of changes; can be true even if only changes were requested
-	Counts                   map[account.State]int
-	Statuses                 []Status // ordered by name
-	More                     bool     // the page is full, so another page may follow
-	Directories              []Directory
-	Signers                  []Signer
-	IntegrationCountByAccess map[account.AccessKind]int // integrations per kind of access
-	PasswordLoginDeadline    *time.Time                 // the deadline for password logins, or nil if none is set
-	Deleted                  []string
-	Sweep                    Sweep
-	EngineVersion            string // the engine's version
-	APILevel                 int
-	Namespace                string // the Vault namespace in which the report was read, or ""
+	Generated                time.Time                  `json:"generated_time"`
+	Revision                 string                     `json:"revision"` // identifies this state; pass the first page's as "since" to get later changes
+	Full                     bool                       `json:"full"`     // the full state, not a list of changes; can be true even if only changes were requested
+	Counts                   map[account.State]int      `json:"counts"`
+	IntegrationCountByAccess map[account.AccessKind]int `json:"access"`
+	PasswordLoginDeadline    *time.Time                 `json:"password_end_time"` // nil if none is set
+	Deleted                  []string                   `json:"deleted"`
+	Sweep                    Sweep                      `json:"sweep"`
+	EngineVersion            string                     `json:"version"`
+	APILevel                 int                        `json:"api_level"`
+
+	Statuses    []Status    `json:"-"` // ordered by name
+	Directories []Directory `json:"-"`
+	Signers     []Signer    `json:"-"`
+	More        bool        `json:"-"` // the page is full, so another page may follow
+	Namespace   string      `json:"-"` // the Vault namespace in which the report was read, or ""
 }
 
 // Sweep is the state of the engine's scheduler.
@@ -39,19 +40,10 @@ type Sweep struct {
 func ParseReportPage(mount string, data []byte) (ReportPage, error) {
 	// Integrations, directories and signers are parsed one by one, because each keeps its original JSON in its field Raw.
 	var raw struct {
-		Generated    time.Time                  `json:"generated_time"`
-		Revision     string                     `json:"revision"`
-		Full         bool                       `json:"full"`
-		Counts       map[account.State]int      `json:"counts"`
-		Integrations []json.RawMessage          `json:"integrations"`
-		Directories  []json.RawMessage          `json:"directories"`
-		Signers      []json.RawMessage          `json:"signers"`
-		Access       map[account.AccessKind]int `json:"access"`
-		PasswordEnd  *time.Time                 `json:"password_end_time"`
-		Deleted      []string                   `json:"deleted"`
-		Sweep        Sweep                      `json:"sweep"`
-		Version      string                     `json:"version"`
-		APILevel     int                        `json:"api_level"`
+		ReportPage
+		IntegrationRows []json.RawMessage `json:"integrations"`
+		DirectoryRows   []json.RawMessage `json:"directories"`
+		SignerRows      []json.RawMessage `json:"signers"`
 	}
 	if err := json.Unmarshal(data, &raw); err != nil {
 		return ReportPage{}, fmt.Errorf("read the report of %s: %w", mount, err)
@@ -61,47 +53,32 @@ func ParseReportPage(mount string, data []byte) (ReportPage, error) {
 			"(vault secrets list shows it)", mount)
 	}
 
-	statuses, err := readStatuses(mount, raw.Integrations)
-	if err != nil {
-		return ReportPage{}, err
-	}
-	directories, err := readDirectories(mount, raw.Directories)
-	if err != nil {
-		return ReportPage{}, err
-	}
-	signers, err := readSigners(mount, raw.Signers)
-	if err != nil {
-		return ReportPage{}, err
-	}
-
-	return ReportPage{
-		Generated:                raw.Generated,
-		Revision:                 raw.Revision,
-		Full:                     raw.Full,
-		Counts:                   raw.Counts,
-		Statuses:                 statuses,
-		Directories:              directories,
-		Signers:                  signers,
-		IntegrationCountByAccess: raw.Access,
-		PasswordLoginDeadline:    raw.PasswordEnd,
-		Deleted:                  raw.Deleted,
-		Sweep:                    raw.Sweep,
-		EngineVersion:            raw.Version,
-		APILevel:                 raw.APILevel,
-	}, nil
-}
-
-func readStatuses(mount string, rows []json.RawMessage) ([]Status, error) {
-	var statuses []Status
-	for _, row := range rows {
+	page := raw.ReportPage
+	for _, row := range raw.IntegrationRows {
 		status, err := ParseStatus(mount, "", row)
 		if err != nil {
-			return nil, err
+			return ReportPage{}, err
 		}
 		if status.Name == "" {
-			return nil, fmt.Errorf("read the report of %s: an integration in it has no name", mount)
+			return ReportPage{}, fmt.Errorf("read the report of %s: an integration in it has no name", mount)
 		}
-		statuses = append(statuses, status)
+		page.Statuses = append(page.Statuses, status)
 	}
-	return statuses, nil
+
+	for _, row := range raw.DirectoryRows {
+		directory := Directory{Mount: mount, Raw: row}
+		if err := json.Unmarshal(row, &directory); err != nil {
+			return ReportPage{}, fmt.Errorf("read the report of %s: a directory: %w", mount, err)
+		}
+		page.Directories = append(page.Directories, directory)
+	}
+
+	for _, row := range raw.SignerRows {
+		signer := Signer{Mount: mount, Raw: row}
+		if err := json.Unmarshal(row, &signer); err != nil {
+			return ReportPage{}, fmt.Errorf("read the report of %s: a signer: %w", mount, err)
+		}
+		page.Signers = append(page.Signers, signer)
+	}
+	return page, nil
 }

@@ -1,6 +1,7 @@
 package estate_test
 
 import (
+	"encoding/json"
 	"strings"
 	"testing"
 	"time"
@@ -216,12 +217,13 @@ func TestReadStatusDefaultsToRequestedName(t *testing.T) {
 
 func TestReadProgress(t *testing.T) {
 	t.Parallel()
-	got, err := estate.ParseSweepProgress("m", []byte(`{"due": 5, "checked": 1, "rotated": 1, "skipped": 2, "failed": 1, "remaining": 3,
+	var got estate.SweepProgress
+	err := json.Unmarshal([]byte(`{"due": 5, "checked": 1, "rotated": 1, "skipped": 2, "failed": 1, "remaining": 3,
 		"results": [{"name": "directory/idm", "action": "rotate", "due_since": "2026-11-23T08:00:00Z"},
-			{"name": "a", "action": "skip", "state": "paused", "reason": "it is paused"}]}`))
+			{"name": "a", "action": "skip", "state": "paused", "reason": "it is paused"}]}`), &got)
 
 	want := estate.SweepProgress{
-		Mount: "m", Due: 5, Checked: 1, Rotated: 1, Skipped: 2, Failed: 1, Remaining: 3,
+		Due: 5, Checked: 1, Rotated: 1, Skipped: 2, Failed: 1, Remaining: 3,
 		Results: []estate.SweptEntry{
 			{Name: "directory/idm", Action: "rotate", DueSince: at("2026-11-23T08:00:00Z")},
 			{Name: "a", Action: "skip", State: account.StatePaused, Reason: "it is paused"},
@@ -229,9 +231,6 @@ func TestReadProgress(t *testing.T) {
 	}
 	if diff := cmp.Diff(want, got); err != nil || diff != "" {
 		t.Errorf("%v (-want +got):\n%s", err, diff)
-	}
-	if _, err := estate.ParseSweepProgress("m", []byte(`"x"`)); err == nil || !strings.Contains(err.Error(), "the sweep of m") {
-		t.Errorf("got %v, want an error that names the mount", err)
 	}
 }
 

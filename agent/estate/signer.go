@@ -2,7 +2,6 @@ package estate
 
 import (
 	"encoding/json"
-	"fmt"
 	"slices"
 	"time"
 
@@ -137,11 +136,7 @@ func (s Signer) DisplayStateSince(now time.Time) time.Time {
 	case SignerCertificateExpiring:
 		since = s.CertificateWarnFrom()
 	}
-
-	if since == nil {
-		return time.Time{}
-	}
-	return *since
+	return orZero(since)
 }
 
 // SignerSeverity returns the severity of a signer's state, as returned by Signer.DisplayState.
@@ -212,16 +207,4 @@ func (s Status) FaultySigner() string {
 	default:
 		return ""
 	}
-}
-
-func readSigners(mount string, rows []json.RawMessage) ([]Signer, error) {
-	var signers []Signer
-	for _, row := range rows {
-		signer := Signer{Mount: mount, Raw: row}
-		if err := json.Unmarshal(row, &signer); err != nil {
-			return nil, fmt.Errorf("read the report of %s: a signer: %w", mount, err)
-		}
-		signers = append(signers, signer)
-	}
-	return signers, nil
 }

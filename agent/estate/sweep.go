@@ -1,8 +1,6 @@
 package estate
 
 import (
-	"encoding/json"
-	"fmt"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -27,13 +25,4 @@ type SweptEntry struct {
 	State    account.State `json:"state"`
 	Reason   string        `json:"reason"`
 	DueSince *time.Time    `json:"due_since"`
-}
-
-// ParseSweepProgress parses the data of a response from a mount's sweep path.
-func ParseSweepProgress(mount string, data []byte) (SweepProgress, error) {
-	progress := SweepProgress{Mount: mount}
-	if err := json.Unmarshal(data, &progress); err != nil {
-		return SweepProgress{}, fmt.Errorf("read what the sweep of %s returned: %w", mount, err)
-	}
-	return progress, nil
 }

@@ -9,7 +9,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
-	"vault-plugin-secrets-oracle-financials/agent/oneshot"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // maxClockLead is how far the time in --before may be ahead of Vault's clock. It allows for a local clock that runs slightly fast.
@@ -25,23 +25,21 @@ func ParseCutoff(text string, now time.Time) (time.Time, error) {
 	for _, layout := range []string{time.RFC3339, "2006-01-02T15:04Z07:00"} {
 		cutoff, err := time.Parse(layout, text)
 		if err == nil && cutoff.After(now.Add(maxClockLead)) {
-			return time.Time{}, fmt.Errorf("--before is in the future: Vault's clock shows %s", timestampText(now))
+			return time.Time{}, fmt.Errorf("--before is in the future: Vault's clock shows %s", clock.Stamp(now))
 		}
 		if err == nil {
 			return cutoff.Truncate(time.Second), nil
 		}
 	}
 
-	return time.Time{}, fmt.Errorf("--before needs now or a time with its zone: to replace all current passwords, use --before %s", timestampText(now))
+	return time.Time{}, fmt.Errorf("--before needs now or a time with its zone: to replace all current passwords, use --before %s", clock.Stamp(now))
 }
 
 // WaitPast sleeps until one second after the cutoff, given Vault's current time. The engine reports times in whole seconds. Without
 // the wait, a rotation could get the same timestamp as the cutoff, and a later run would repeat that rotation.
 func WaitPast(ctx context.Context, cutoff, now time.Time) {
-	oneshot.Sleep(ctx, cutoff.Add(time.Second).Sub(now))
+	clock.Sleep(ctx, cutoff.Add(time.Second).Sub(now))
 }
-
-func timestampText(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
 // newPasswordEventKinds returns the kind of each event that stored a new password after the cutoff, oldest first. It looks for an increase in
 // the credential version, because a rotation event may only verify a password that was stored earlier.

@@ -10,6 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // userInvalidationResult is the engine's result for one user of an invalidation.
@@ -73,7 +74,7 @@ func (r Rotator) resetUnheldPasswords(ctx context.Context, s estate.Status, dryR
 	}
 
 	// The cutoff has whole seconds only. Add one, so that all of its second counts as before the cutoff.
-	fields := engine.Fields{"before": timestampText(r.Cutoff.Add(time.Second)), "dry_run": dryRun}
+	fields := engine.Fields{"before": clock.Stamp(r.Cutoff.Add(time.Second)), "dry_run": dryRun}
 	if _, err := r.Engine.Write(ctx, s.Mount, "retire/"+s.Name+"/invalidate", fields, &response); err != nil {
 		return Failure(fmt.Errorf("the passwords that Vault does not hold may still log in: %w", err)).warnOfOldPasswords(presentAndFormerUsernames(s))
 	}

@@ -10,6 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
@@ -184,7 +185,7 @@ func (r Rotator) verifyToken(ctx context.Context, s estate.Status, dryRun bool) 
 
 	switch {
 	case dryRun && outcome == Unchanged:
-		return Resultf(Unchanged, "tokens worked after %s", timestampText(r.Cutoff))
+		return Resultf(Unchanged, "tokens worked after %s", clock.Stamp(r.Cutoff))
 	case dryRun:
 		return Resultf(Planned, "would test a token")
 	}

@@ -11,6 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
@@ -127,7 +128,7 @@ func (r Rotator) replaceProxyPassword(ctx context.Context, s estate.Status, dryR
 func (r Rotator) findReplacedProxyPasswords(ctx context.Context, mount string) map[string]bool {
 	names := map[string]bool{}
 	// The cutoff has whole seconds only. Add one, so that no event within its second counts as after the cutoff.
-	query := url.Values{"from": {timestampText(r.Cutoff.Add(time.Second))}}
+	query := url.Values{"from": {clock.Stamp(r.Cutoff.Add(time.Second))}}
 	for {
 		var page struct {
 			Events []struct {

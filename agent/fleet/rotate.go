@@ -73,7 +73,7 @@ func (r Rotator) rotateAllAccounts(ctx context.Context, s estate.Status, setting
 
 	stored := len(newPasswordEventKinds(history, r.Cutoff)) > 0 && !passwordStoredByCutoff(s, s.Username, r.Cutoff)
 	if stored && s.RefusedLogins == 0 && s.LastSuccess != nil && s.LastSuccess.After(r.Cutoff) {
-		return Resultf(Unchanged, "another password was stored after %s", timestampText(r.Cutoff))
+		return Resultf(Unchanged, "another password was stored after %s", clock.Stamp(r.Cutoff))
 	}
 
 	byHand := wording.ReminderFacts{Mount: shell.Mount(s.Mount), Name: s.Name, Username: settings.Username}.Advice()
@@ -87,7 +87,7 @@ func (r Rotator) ensureRotations(ctx context.Context, selected estate.Status, wa
 		return Failure(err)
 	}
 
-	result := Resultf(Unchanged, "was already rotated after %s", timestampText(r.Cutoff))
+	result := Resultf(Unchanged, "was already rotated after %s", clock.Stamp(r.Cutoff))
 	switch {
 	case s.RotationPhase == account.PhaseUnresolved:
 		return Resultf(Skipped, "%s", s.Message).WithDefaultRepairCommand(s.RepairCommand)

@@ -9,6 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/oneshot"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // Task is the work of a bulk command for one integration, directory or signer.
@@ -112,7 +113,7 @@ func (r Runner) runWithBackoff(ctx context.Context, task Task, slots chan struct
 		slots <- struct{}{}
 		result := r.runOnce(ctx, task)
 		<-slots
-		if result.Outcome.Succeeded() || !result.throttledByOracle || delay > lastBackoff || !oneshot.Sleep(ctx, delay) {
+		if result.Outcome.Succeeded() || !result.throttledByOracle || delay > lastBackoff || !clock.Sleep(ctx, delay) {
 			return result
 		}
 	}

@@ -10,7 +10,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
-	"vault-plugin-secrets-oracle-financials/agent/oneshot"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // oneSecondTasks returns n tasks for each pod.
@@ -18,7 +18,7 @@ func oneSecondTasks(n int, pods ...string) []Task {
 	var tasks []Task
 	for _, pod := range slices.Repeat(pods, n) {
 		tasks = append(tasks, Task{Pod: pod, Run: func(ctx context.Context, _ bool) Result {
-			if !oneshot.Sleep(ctx, time.Second) {
+			if !clock.Sleep(ctx, time.Second) {
 				return Failure(ctx.Err())
 			}
 			return Result{Outcome: Done}
@@ -92,7 +92,7 @@ func TestRerunStartsWithUnfinishedTasks(t *testing.T) {
 		for range statuses {
 			ctx, cancel := context.WithTimeout(t.Context(), 1500*time.Millisecond)
 			Runner{}.Run(ctx, Tasks(statuses, func(ctx context.Context, s estate.Status, _ bool) Result {
-				if oneshot.Sleep(ctx, time.Second) {
+				if clock.Sleep(ctx, time.Second) {
 					statuses[s.Name[0]-'a'].LastRotation = new(time.Now())
 				}
 				return Result{Outcome: Done}

@@ -9,32 +9,20 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/notify"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // Source provides the data for the metrics. Its strings must be valid UTF-8, as Prometheus requires of labels. Package config accepts
-// only ASCII in the names of mounts and receivers, and encoding/json replaces invalid bytes in the engine's reports.
+// only ASCII in the names of mounts and receivers, and encoding/json replaces invalid bytes in the engine's reports. Names must also be
+// unique, which package config and the engine ensure.
 type Source interface {
 	Snapshot() estate.Snapshot
 	ReloadedOK() bool
 	TokenExpiry() (at time.Time, known bool)
-	Notifications() []NotificationCount
-	Waiting() []ReceiverBacklog
+	Notifications() []notify.DeliveryCount
+	Waiting() []notify.Backlog
 	Stored() bool // reports whether the record of sent notifications is on disk
-}
-
-// ReceiverBacklog describes the pending messages of one receiver.
-type ReceiverBacklog struct {
-	Receiver              string
-	Count                 int
-	WaitingOrFailingSince time.Time // since when the oldest message has waited or the receiver has failed its test; otherwise zero
-}
-
-// NotificationCount is the number of messages for one combination of receiver and delivery result.
-type NotificationCount struct {
-	Receiver string
-	Result   string
-	Count    int64 // since the agent started
 }
 
 // BuildInfo identifies the build.
@@ -73,22 +61,18 @@ func (c *collector) Collect(into chan<- prometheus.Metric) {
 	now := clock.Monotonic()
 	s := scrape{collector: c, into: into, now: now, labelPairCache: labelPairs{}, gaugeValueCache: gaugeValues{}}
 
-	// A duplicate series would log an error at each scrape, so a repeated mount or receiver is skipped.
-	mounts := seenLabelValues{}
 	for _, mount := range c.source.Snapshot().Mounts {
-		if label := mount.Path; mounts.add(label) {
-			s.emitMount(label, mount)
-		}
+		s.emitMount(mount)
 	}
 
-	s.emitNotificationCounts(c.source.Notifications())
-	receivers := seenLabelValues{}
+	for _, n := range c.source.Notifications() {
+		into <- prometheus.MustNewConstMetric(c.descs.notifications.desc, prometheus.CounterValue, float64(n.Count), n.Receiver, string(n.Result))
+	}
+
 	backlogs := c.source.Waiting()
 	for _, backlog := range backlogs {
-		if name := backlog.Receiver; receivers.add(name) {
-			s.emitGauge(c.descs.notificationsPending, float64(backlog.Count), name)
-			s.emitTimestamp(c.descs.notificationsPendingSince, &backlog.WaitingOrFailingSince, name)
-		}
+		s.emitGauge(c.descs.notificationsPending, float64(backlog.Count), backlog.Receiver)
+		s.emitTimestamp(c.descs.notificationsPendingSince, &backlog.Since, backlog.Receiver)
 	}
 
 	if hasReceivers := len(backlogs) > 0; hasReceivers {
@@ -111,29 +95,23 @@ type scrape struct {
 	gaugeValueCache gaugeValues
 }
 
-func (s scrape) emitMount(label string, mount estate.Mount) {
-	s.emitGauge(s.descs.sourceUp, boolValue(mount.Up), label)
+func (s scrape) emitMount(mount estate.Mount) {
+	s.emitGauge(s.descs.sourceUp, boolValue(mount.Up), mount.Path)
 	if lag, known := sweepLag(mount, s.now); known {
-		s.emitGauge(s.descs.sweepLag, lag.Seconds(), label)
+		s.emitGauge(s.descs.sweepLag, lag.Seconds(), mount.Path)
 	}
 
-	names := seenLabelValues{}
 	for _, status := range mount.Statuses {
-		if name := status.Name; names.add(name) {
-			s.emitIntegration(label, name, status)
-			if mount.ExpiringDirectoryCausing(status) != "" {
-				s.emitGauge(s.descs.directoryExpiring, 1, label, name)
-			}
+		s.emitIntegration(mount.Path, status.Name, status)
+		if mount.ExpiringDirectoryCausing(status) != "" {
+			s.emitGauge(s.descs.directoryExpiring, 1, mount.Path, status.Name)
 		}
 	}
 
-	directories := seenLabelValues{}
 	for _, directory := range mount.Directories {
-		if name := directory.Name; directories.add(name) {
-			s.emitDirectory(label, name, directory)
-		}
+		s.emitDirectory(mount.Path, directory.Name, directory)
 	}
-	s.emitTokenMigration(label, mount)
+	s.emitTokenMigration(mount.Path, mount)
 }
 
 func (s scrape) emitDirectory(mount, name string, directory estate.Directory) {
@@ -154,13 +132,9 @@ func (s scrape) emitTokenMigration(label string, mount estate.Mount) {
 	}
 
 	s.emitTimestamp(s.descs.passwordLoginDeadline, mount.PasswordLoginDeadline, label)
-	signers := seenLabelValues{}
 	severities := mount.SignerSeverities(s.now)
 	for _, signer := range mount.Signers {
 		name := signer.Name
-		if !signers.add(name) {
-			continue
-		}
 		for _, state := range account.SignerStates() {
 			s.emitGauge(s.descs.signerState, boolValue(signer.State == state), label, name, string(state))
 		}
@@ -214,17 +188,6 @@ func (s scrape) emitIntegration(mount, name string, status estate.Status) {
 	s.emitGauge(s.descs.held, boolValue(status.HeldAt(s.now)), mount, name)
 	for code, module := range status.Modules {
 		s.emitGauge(s.descs.moduleAccessible, boolValue(module.Accessible()), mount, name, code)
-	}
-}
-
-func (s scrape) emitNotificationCounts(all []NotificationCount) {
-	type series struct{ receiver, result string }
-	counts := map[series]int64{}
-	for _, n := range all {
-		counts[series{n.Receiver, n.Result}] += n.Count
-	}
-	for key, count := range counts {
-		s.into <- prometheus.MustNewConstMetric(s.descs.notifications.desc, prometheus.CounterValue, float64(count), key.receiver, key.result)
 	}
 }
 

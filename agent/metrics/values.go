@@ -18,13 +18,3 @@ func sweepLag(mount estate.Mount, now time.Time) (lag time.Duration, known bool)
 	}
 	return lag, true
 }
-
-// seenLabelValues is the set of label values that were already emitted. It prevents duplicate series, which would log an error at each scrape.
-type seenLabelValues map[string]bool
-
-// add adds value to the set, and reports whether it is new.
-func (l seenLabelValues) add(value string) bool {
-	isNew := !l[value]
-	l[value] = true
-	return isNew
-}

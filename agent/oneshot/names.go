@@ -13,11 +13,13 @@ import (
 )
 
 // Resolve converts arguments of the form NAME or MOUNT/NAME to IntegrationRefs, without duplicates. If several mounts are configured, a bare
-// NAME must exist in exactly one mount.
+// NAME must exist in exactly one mount. A name that does not exist stands for the integration that differs only in letter case, if there
+// is exactly one and the caller may read the report.
 func Resolve(ctx context.Context, e Engine, mounts, texts []string) ([]IntegrationRef, error) {
+	readAll := sync.OnceValue(func() []estate.Status { return estate.Snapshot{Mounts: Read(ctx, e, mounts)}.Statuses() })
 	var names []IntegrationRef
 	for _, text := range texts {
-		name, err := resolve(ctx, e, mounts, text)
+		name, err := resolve(ctx, e, mounts, text, readAll)
 		if err != nil {
 			return nil, err
 		}
@@ -27,38 +29,6 @@ func Resolve(ctx context.Context, e Engine, mounts, texts []string) ([]Integrati
 	}
 
 	return names, nil
-}
-
-// CorrectIntegrationNameCase returns a copy of texts with the letter case of integration names corrected. A name that does not exist is replaced by
-// MOUNT/NAME if exactly one integration matches it when case is ignored. Other texts are left for Resolve, as are all texts if the caller may
-// not read the report. The only error is that an engine is too old.
-func CorrectIntegrationNameCase(ctx context.Context, e Engine, mounts, texts []string) ([]string, error) {
-	readAll := sync.OnceValue(func() []estate.Status { return estate.Snapshot{Mounts: Read(ctx, e, mounts)}.Statuses() })
-	texts = slices.Clone(texts)
-	for i, text := range texts {
-		name, err := parseIntegrationRef(mounts, text)
-		if err != nil {
-			continue
-		}
-
-		missing := true
-		for _, mount := range name.mountsAmong(mounts) {
-			_, err := e.Status(ctx, mount, name.Name)
-			if engine.IsKind(err, engine.TooOld) {
-				return nil, err
-			}
-			missing = missing && engine.IsKind(err, engine.NotFound)
-		}
-		if !missing {
-			continue
-		}
-
-		if found := name.Find(readAll()); len(found) == 1 {
-			texts[i] = found[0].Mount + "/" + found[0].Name
-		}
-	}
-
-	return texts, nil
 }
 
 // mountsAmong returns the mounts in which r may be: its own, or all if it names none.
@@ -97,36 +67,44 @@ func AmbiguousNameError(name string, found []IntegrationRef) error {
 	return fmt.Errorf("%s exists in several mounts: use %s", name, joinNamesWithOr(found))
 }
 
-// resolve returns the integration that text names. Without a mount in the text, it must exist in exactly one of the mounts.
-func resolve(ctx context.Context, e Engine, mounts []string, text string) (IntegrationRef, error) {
+// resolve returns the integration that text names. If only one mount can have it, resolve leaves a fault or an unknown name to the caller's
+// own request, unless the engine is too old for that request.
+func resolve(ctx context.Context, e Engine, mounts []string, text string, readAll func() []estate.Status) (IntegrationRef, error) {
 	name, err := parseIntegrationRef(mounts, text)
-	switch {
-	case err != nil || name.Mount != "":
-		return name, err
-	case len(mounts) == 1:
-		return IntegrationRef{mounts[0], name.Name}, nil
+	if err != nil {
+		return IntegrationRef{}, err
 	}
 
+	searched := name.mountsAmong(mounts)
 	var found []IntegrationRef
-	for _, mount := range mounts {
-		_, err := e.Status(ctx, mount, name.Name)
-		switch {
-		case err == nil:
+	for _, mount := range searched {
+		switch _, err := e.Status(ctx, mount, name.Name); {
+		case engine.IsKind(err, engine.NotFound):
+		case engine.IsKind(err, engine.TooOld):
+			return IntegrationRef{}, err
+		case err == nil, len(searched) == 1:
 			found = append(found, IntegrationRef{mount, name.Name})
-		case !engine.IsKind(err, engine.NotFound):
+		default:
 			return IntegrationRef{}, fmt.Errorf("cannot look for %s in %s (%w): put the mount before the name, as in %s/%s",
 				name.Name, mount, err, mounts[0], name.Name)
 		}
 	}
 
-	switch len(found) {
-	case 0:
-		return IntegrationRef{}, fmt.Errorf("there is no integration %s in %s: the command status lists all integrations",
-			name.Name, strings.Join(mounts, " or "))
-	case 1:
+	switch {
+	case len(found) == 1:
 		return found[0], nil
+	case len(found) > 1:
+		return IntegrationRef{}, AmbiguousNameError(name.Name, found)
 	}
-	return IntegrationRef{}, AmbiguousNameError(name.Name, found)
+
+	if similar := name.Find(readAll()); len(similar) == 1 {
+		return similar[0], nil
+	}
+	if len(searched) == 1 {
+		return IntegrationRef{searched[0], name.Name}, nil
+	}
+	return IntegrationRef{}, fmt.Errorf("there is no integration %s in %s: the command status lists all integrations",
+		name.Name, strings.Join(mounts, " or "))
 }
 
 // parseIntegrationRef separates a name from its optional mount. Errors omit malformed text, which may be a secret typed by mistake.

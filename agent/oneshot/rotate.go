@@ -8,6 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // rotationPollInterval is the interval at which Rotate polls the status of an unfinished rotation.
@@ -83,7 +84,7 @@ func AwaitRotation(
 	ctx context.Context, e Engine, name IntegrationRef, s estate.Status,
 	interval time.Duration, keepWaiting func(estate.Status) bool, tolerated ...engine.FaultKind,
 ) (estate.Status, error) {
-	for keepWaiting(s) && s.RotationInProgress() && Sleep(ctx, interval) {
+	for keepWaiting(s) && s.RotationInProgress() && clock.Sleep(ctx, interval) {
 		now, err := e.Status(ctx, name.Mount, name.Name)
 		if err == nil {
 			s = now

@@ -12,7 +12,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/fleet"
@@ -173,9 +172,8 @@ func TestStatuses(t *testing.T) {
 
 func TestReadFetchesEveryPageOfEveryMount(t *testing.T) {
 	t.Parallel()
-	counts := map[account.State]int{account.StateOK: 2, account.StateLocked: 1}
 	page := func(names ...string) estate.ReportPage {
-		r := estate.ReportPage{Revision: "r", Full: true, Counts: counts}
+		r := estate.ReportPage{Revision: "r", Full: true, More: len(names) == 2} // a full page has two
 		for _, name := range names {
 			r.Statuses = append(r.Statuses, estate.Status{Mount: "of", Name: name})
 		}
@@ -191,7 +189,7 @@ func TestReadFetchesEveryPageOfEveryMount(t *testing.T) {
 			if after != "" {
 				return page(), nil
 			}
-			return page("a"), nil
+			return page("a", "b"), nil
 
 		case mount == "oi":
 			return estate.ReportPage{Revision: "r", Full: true}, nil
@@ -210,21 +208,20 @@ func TestReadFetchesEveryPageOfEveryMount(t *testing.T) {
 		got = append(got, fmt.Sprint(m.Path, " ", m.Up, " ", len(m.Statuses), " ", m.ReadFault))
 	}
 
-	want := []string{"of true 3 ", "og false 0 sealed it is", "oh true 1 ", "oi true 0 ", "oj false 0 standby it is"}
+	want := []string{"of true 3 ", "og false 0 sealed it is", "oh true 2 ", "oi true 0 ", "oj false 0 standby it is"}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
 	}
 
-	wantCalls := []string{"report of  ", "report of  b", "report og  ", "report oh  ", "report oh  a", "report oi  ", "report oj  ", "report oj  b"}
+	wantCalls := []string{"report of  ", "report of  b", "report og  ", "report oh  ", "report oh  b", "report oi  ", "report oj  ", "report oj  b"}
 	if diff := cmp.Diff(wantCalls, e.calls); diff != "" {
 		t.Error(diff)
 	}
 }
 
-// The counts may be out of date by the next page, so Read requests another page after a full one whatever they are.
 func TestReadContinuesAfterFullPage(t *testing.T) {
 	t.Parallel()
-	full := estate.ReportPage{Revision: "r", Full: true, Counts: map[account.State]int{account.StateOK: engine.PageSize}}
+	full := estate.ReportPage{Revision: "r", Full: true}
 	for i := range engine.PageSize {
 		full.Statuses = append(full.Statuses, estate.Status{Mount: "of", Name: fmt.Sprintf("i%03d", i)})
 	}
@@ -253,15 +250,16 @@ func TestResolve(t *testing.T) {
 		want      string // the names, or the error
 		wantCalls int
 	}{
-		"one mount needs no request":  {one, []string{"gl", "xx"}, "of/gl of/xx", 0},
-		"duplicates are removed":      {one, []string{"gl", "of/gl", "gl"}, "of/gl", 0},
-		"a name of one of the mounts": {two, []string{"ap", "gl"}, "team/og/ap of/gl", 4},
-		"a name with its mount":       {two, []string{"team/og/both", "/of/both"}, "team/og/both of/both", 0},
-		"a name of several mounts":    {two, []string{"both"}, "both exists in several mounts: use of/both or team/og/both", 2},
+		"one mount leaves an unknown name to the caller": {one, []string{"gl", "xx"}, "of/gl of/xx", 3},
+		"one mount leaves its fault to the caller":       {[]string{"down"}, []string{"gl"}, "down/gl", 1},
+		"duplicates are removed":                         {one, []string{"gl", "of/gl", "gl"}, "of/gl", 3},
+		"a name of one of the mounts":                    {two, []string{"ap", "gl"}, "team/og/ap of/gl", 4},
+		"a name with its mount":                          {two, []string{"team/og/both", "/of/both"}, "team/og/both of/both", 2},
+		"a name of several mounts":                       {two, []string{"both"}, "both exists in several mounts: use of/both or team/og/both", 2},
 		"a name of no mount": {
 			two,
 			[]string{"gl", "xx"},
-			"there is no integration xx in of or team/og: the command status lists all integrations", 4,
+			"there is no integration xx in of or team/og: the command status lists all integrations", 6,
 		},
 		"a mount that is not configured": {two, []string{"oh/gl"}, "the mount before gl is not configured: use one of of, team/og", 0},
 		"an unavailable mount": {
@@ -278,7 +276,7 @@ func TestResolve(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			e := &fakeEngine{status: func(mount, name string, _ int) (estate.Status, error) {
+			e := &fakeEngine{report: deniedReport, status: func(mount, name string, _ int) (estate.Status, error) {
 				switch {
 				case mount == "down":
 					return estate.Status{}, fault(engine.Sealed)
@@ -322,8 +320,10 @@ func TestCaseIsIgnoredOnlyWithoutExactMatch(t *testing.T) {
 		},
 	}
 
-	got, err := oneshot.CorrectIntegrationNameCase(t.Context(), e, []string{"of"}, []string{"gl", "of/GL", "Gl", "AP", "of/Ap", "xx"})
-	if want := []string{"gl", "of/GL", "Gl", "of/ap", "of/ap", "xx"}; err != nil || !slices.Equal(got, want) {
-		t.Errorf("got %v and %v, want %v", got, err, want)
+	for text, want := range map[string]string{"gl": "gl", "of/GL": "GL", "Gl": "Gl", "AP": "ap", "of/Ap": "ap", "xx": "xx"} {
+		got, err := oneshot.Resolve(t.Context(), e, []string{"of"}, []string{text})
+		if err != nil || !slices.Equal(got, []oneshot.IntegrationRef{{Mount: "of", Name: want}}) {
+			t.Errorf("%s: got %v and %v, want of/%s", text, got, err, want)
+		}
 	}
 }

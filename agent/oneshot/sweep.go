@@ -70,7 +70,7 @@ func sweep(ctx context.Context, e Engine, mount string, dryRun bool, report func
 		if dryRun || progress.Remaining == 0 {
 			return swept
 		}
-		if !Sleep(ctx, sweepPollInterval-time.Since(begun)) {
+		if !clock.Sleep(ctx, sweepPollInterval-time.Since(begun)) {
 			swept.ErrorText = unfinishedSweepMessage(ctx, true, ctx.Err())
 			return swept
 		}
@@ -93,21 +93,4 @@ func sameSweep(before, now estate.SweepProgress) bool {
 		}
 	}
 	return true
-}
-
-// Sleep waits for d or the end of ctx, and reports whether ctx is still active.
-func Sleep(ctx context.Context, d time.Duration) bool {
-	if d <= 0 {
-		return ctx.Err() == nil
-	}
-
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-
-	select {
-	case <-ctx.Done():
-		return false
-	case <-timer.C:
-		return true
-	}
 }

@@ -108,7 +108,7 @@ func (s statusDetails) checklistItems(r statusWithMount) []checklistItem {
 		item := checklistItem{Label: words[name], Result: result, Tone: toneUnknown}
 		needsLogin := name == "rest_privilege" || name == "api_tested" || name == "modules_accessible"
 		switch {
-		case result == "pass" && (!r.mount.Up || needsLogin && !loginWorks(r)):
+		case result == "pass" && (!r.mount.Up || needsLogin && !r.State.LoginWorks()):
 			item.Result = "passed earlier"
 			item.Tone = toneQuiet
 		case result == "pass":
@@ -142,7 +142,7 @@ func moduleLines(r statusWithMount) []moduleLine {
 			switch {
 			case !m.Accessible():
 				l.Tone = toneWarning
-			case loginWorks(r) && r.mount.Up:
+			case r.State.LoginWorks() && r.mount.Up:
 				l.Tone = toneOK
 			default:
 				l.Result = "was available when the login last worked"

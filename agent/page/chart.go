@@ -6,6 +6,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // timelineChart is a timeline with numbered markers (pins), and a legend that explains each marker.
@@ -128,11 +129,7 @@ func (c *timelineChart) addLifetimeBars(a axis, r statusWithMount, now time.Time
 		c.LifetimeBars = append(c.LifetimeBars, a.segment(*warn, end, toneWarning))
 	}
 
-	spent := end
-	if now.Before(end) {
-		spent = now
-	}
-	c.LifetimeBars = append(c.LifetimeBars, a.segment(*r.PasswordSet, spent, toneOK))
+	c.LifetimeBars = append(c.LifetimeBars, a.segment(*r.PasswordSet, clock.Earlier(end, now), toneOK))
 }
 
 // axisFor returns an axis that spans now and the pins, and reports whether any pin has a time.
@@ -183,7 +180,7 @@ func lifetimeCaption(r statusWithMount, now time.Time) string {
 	case r.ExpiresByPolicyOnly():
 		when := relative(*r.Expiry, now) + account.OrEarlierSuffix(r.ExpiryFromAssumedAge(now))
 		return "The password reaches its maximum age " + when + ", but Oracle does not expire it."
-	case r.PastExpiry(now) && loginWorks(r) && r.Reason != account.ReasonPasswordTrouble:
+	case r.PastExpiry(now) && r.State.LoginWorks() && r.Reason != account.ReasonPasswordTrouble:
 		return "The password passed its expiry date " + relative(*r.Expiry, now) + account.OrEarlierSuffix(r.ExpiryUnknown) + "."
 	case r.PastExpiry(now):
 		return "The password expired " + relative(*r.Expiry, now) + account.OrEarlierSuffix(r.PasswordSetSource == account.DateAssumed) + "."

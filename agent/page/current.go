@@ -12,11 +12,6 @@ import (
 // A status mixes the current state with dates that follow from a password's age, and with results of earlier checks. The functions in
 // this file decide which of those still hold, so that the page shows nothing that contradicts the state.
 
-// loginWorks reports whether the state says that the pod accepts a login.
-func loginWorks(r statusWithMount) bool {
-	return r.State == account.StateOK || r.State == account.StateLimited || r.State == account.StateExpiring
-}
-
 // passwordFaultText returns the words that are shown in place of an expiry date that does not apply.
 func passwordFaultText(fault estate.PasswordFaultBeforeExpiry) string {
 	switch fault {
@@ -61,7 +56,7 @@ func affectsOnlyPassword(reason account.Reason) bool {
 // critical. An example is a refused login without a known cause: the user may be locked, and the token's last check may have passed only
 // because the token was issued before the lock.
 func problemMayAffectTokens(r statusWithMount) bool {
-	return r.Token != nil && r.Token.Severity != account.SeverityCritical && needsAttention(r) && !loginWorks(r) && !affectsOnlyPassword(r.Reason)
+	return r.Token != nil && r.Token.Severity != account.SeverityCritical && needsAttention(r) && !r.State.LoginWorks() && !affectsOnlyPassword(r.Reason)
 }
 
 // stepRepair replaces a step of the move to tokens while the integration has a problem that must be repaired first.
@@ -89,12 +84,12 @@ func nextMigrationStep(r statusWithMount) estate.MigrationStep {
 	}
 
 	step := r.NextMigrationStep()
-	failing := r.Critical() || (needsAttention(r) && !loginWorks(r))
+	failing := r.Critical() || (needsAttention(r) && !r.State.LoginWorks())
 	switch {
 	case !failing, r.Reason == account.ReasonPasswordLoginsEnded, r.PasswordLoginsMaybeEnded:
 	case impliesWorkingToken(step):
 		return stepRepair
-	case step == estate.StepSigner && !loginWorks(r) && !affectsOnlyPassword(r.Reason): // the write of a signer would test a token, and fail
+	case step == estate.StepSigner && !r.State.LoginWorks() && !affectsOnlyPassword(r.Reason): // the write of a signer would test a token, and fail
 		return stepRepair
 	}
 	return step
@@ -122,5 +117,5 @@ func attemptsBeforeLockout(r statusWithMount) *int {
 func directoryViewOutdated(r statusWithMount, s statusDetails) bool {
 	text, _ := s.DirectoryView["observed_time"].(string)
 	observed, err := time.Parse(time.RFC3339, text)
-	return err == nil && loginWorks(r) && r.LastSuccess != nil && r.LastSuccess.After(observed)
+	return err == nil && r.State.LoginWorks() && r.LastSuccess != nil && r.LastSuccess.After(observed)
 }

@@ -118,9 +118,6 @@ func stringOrJSON(value any) string {
 	if text, isText := value.(string); isText {
 		return text
 	}
-	written, err := json.Marshal(value)
-	if err != nil {
-		return ""
-	}
+	written, _ := json.Marshal(value) // cannot fail, because the value was decoded from JSON
 	return string(written)
 }

@@ -126,11 +126,11 @@ func guardFacts(r statusWithMount, s statusDetails, now time.Time) factPanel {
 	}
 
 	// A count of 0 is left out unless the login works, because it would seem to contradict a state such as locked.
-	if r.RefusedLogins > 0 || loginWorks(r) {
+	if r.RefusedLogins > 0 || r.State.LoginWorks() {
 		facts = append(facts, fact{Term: "Failed in a row", Text: count(r.RefusedLogins, "login", "logins")})
 	}
 
-	if r.ForeignFailedLogins != nil && (*r.ForeignFailedLogins > 0 || loginWorks(r)) {
+	if r.ForeignFailedLogins != nil && (*r.ForeignFailedLogins > 0 || r.State.LoginWorks()) {
 		facts = append(facts, fact{
 			Term: "Failed from other clients",
 			Text: count(*r.ForeignFailedLogins, "login", "logins"),

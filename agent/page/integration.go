@@ -208,14 +208,8 @@ func eventLines(events []estate.Event, now time.Time) []eventLine {
 
 // usualSeverity returns the typical severity of a state, because events do not record a severity.
 func usualSeverity(s account.State) account.Severity {
-	switch stateTone(s) {
-	case toneCritical:
-		return account.SeverityCritical
-	case toneWarning:
-		return account.SeverityWarning
-	case toneOK, tonePaused:
+	if s == account.StatePaused {
 		return account.SeverityOK
-	case toneUnknown, toneQuiet:
 	}
-	return account.SeverityUnknown
+	return account.Severity(stateTone(s))
 }

@@ -6,9 +6,10 @@ import (
 	"unicode/utf8"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// tone selects a colour and an icon. For accessibility, it is always accompanied by text.
+// tone selects a colour and an icon. For accessibility, it is always accompanied by text. Each severity is also a tone.
 type tone string
 
 const (
@@ -31,18 +32,7 @@ func toneOf(state account.State, severity account.Severity) tone {
 	if state == account.StatePaused {
 		return tonePaused
 	}
-
-	switch severity {
-	case account.SeverityCritical:
-		return toneCritical
-	case account.SeverityWarning:
-		return toneWarning
-	case account.SeverityOK:
-		return toneOK
-	case account.SeverityUnknown:
-	}
-
-	return toneUnknown
+	return tone(estate.NormalizeSeverity(severity))
 }
 
 func stateBadge(state account.State, severity account.Severity) badge {
@@ -103,14 +93,10 @@ func stateLabelOverride(reason account.Reason) string {
 }
 
 func stateLabel(s account.State) string {
-	switch s {
-	case account.StateOK:
+	if s == account.StateOK {
 		return "OK"
-	case account.StateMustChange:
-		return "Must change"
-	default:
-		return humanize(string(s))
 	}
+	return humanize(string(s))
 }
 
 // humanize turns a code such as account_locked into "Account locked".

@@ -99,11 +99,9 @@ func readQuery(values url.Values) query {
 	}
 
 	name, down := strings.CutPrefix(values.Get(keySort), descendingTag)
-	for _, known := range sortColumns() {
-		if name != "" && sortColumn(name) == known {
-			q.Sort = known
-			q.Descending = down
-		}
+	if name != "" && slices.Contains(sortColumns(), sortColumn(name)) {
+		q.Sort = sortColumn(name)
+		q.Descending = down
 	}
 
 	if n, err := strconv.Atoi(values.Get(keyPage)); err == nil && n > 1 {

@@ -138,14 +138,7 @@ func (q query) matchesMigrationStep(r statusWithMount) bool {
 
 // needsAttention reports whether r's severity is critical or warning, or is unknown while no check is scheduled.
 func needsAttention(r statusWithMount) bool {
-	switch severityOf(r) {
-	case account.SeverityCritical, account.SeverityWarning:
-		return true
-	case account.SeverityUnknown:
-		return r.NextCheck == nil
-	case account.SeverityOK:
-	}
-	return false
+	return estate.NeedsAttention(r.Severity) || (severityOf(r) == account.SeverityUnknown && r.NextCheck == nil)
 }
 
 // severityOf returns r's severity, or unknown if the agent does not recognize it.

@@ -74,12 +74,7 @@ type integrationCountLink struct{ CountText, LabelAfterCount, Link string }
 func integrationCountLinksOf(all []statusWithMount, q query) []integrationCountLink {
 	var tallies []integrationCountLink
 	for _, kind := range []struct{ keyword, text string }{{keywordRotationOff, "not rotating yet"}, {keywordRoles, "with changed roles"}} {
-		n := 0
-		for _, r := range all {
-			if slices.Contains(r.keywords(), kind.keyword) {
-				n++
-			}
-		}
+		n := countRows(all, func(r statusWithMount) bool { return slices.Contains(r.keywords(), kind.keyword) })
 		if n > 0 {
 			tallies = append(tallies, integrationCountLink{
 				formatInt(n), kind.text,

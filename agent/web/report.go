@@ -180,12 +180,7 @@ func newRow(mount, name string, fields json.RawMessage) (row, error) {
 		return nil, fmt.Errorf("show what the engine said of %s/%s: %w", mount, name, err)
 	}
 
-	for key, value := range map[string]string{"mount": mount, "name": name} {
-		text, err := json.Marshal(value)
-		if err != nil {
-			return nil, fmt.Errorf("show the %s of %s/%s: %w", key, mount, name, err)
-		}
-		r[key] = text
-	}
+	r["mount"], _ = json.Marshal(mount) // a string can always be encoded
+	r["name"], _ = json.Marshal(name)
 	return r, nil
 }

@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"os"
 	"reflect"
+	"slices"
 	"strings"
 	"sync"
 
@@ -16,7 +17,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent"
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
-	"vault-plugin-secrets-oracle-financials/agent/metrics"
 	"vault-plugin-secrets-oracle-financials/agent/notify"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
@@ -100,28 +100,20 @@ func (a *notifyingAgent) receivers(c config.Config) ([]notify.Destination, error
 
 	var all []notify.Destination
 	for _, settings := range c.Receivers {
-		to, known := a.known(settings)
-		if !known {
-			made, err := receiver.New(settings, receiver.NewClient())
-			if err != nil {
-				return nil, err
-			}
-			to = notify.Destination{Settings: settings, Receiver: made}
+		if i := slices.IndexFunc(a.targets, func(to notify.Destination) bool { return reflect.DeepEqual(to.Settings, settings) }); i >= 0 {
+			all = append(all, a.targets[i])
+			continue
 		}
-		all = append(all, to)
+
+		made, err := receiver.New(settings, receiver.NewClient())
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, notify.Destination{Settings: settings, Receiver: made})
 	}
 
 	a.targets = all
 	return all, nil
-}
-
-func (a *notifyingAgent) known(settings config.Receiver) (notify.Destination, bool) {
-	for _, to := range a.targets {
-		if reflect.DeepEqual(to.Settings, settings) {
-			return to, true
-		}
-	}
-	return notify.Destination{}, false
 }
 
 // link returns the URL of an integration's status page, or of the index for any other name. It returns "" if external_url is unset.
@@ -151,22 +143,10 @@ func (a *notifyingAgent) run(ctx context.Context) error {
 func (a *notifyingAgent) Snapshot() estate.Snapshot { return a.notifier.Snapshot() }
 
 // Waiting implements metrics.Source.
-func (a *notifyingAgent) Waiting() []metrics.ReceiverBacklog {
-	var all []metrics.ReceiverBacklog
-	for _, w := range a.notifier.Backlogs() {
-		all = append(all, metrics.ReceiverBacklog{Receiver: w.Receiver, Count: w.Count, WaitingOrFailingSince: w.Since})
-	}
-	return all
-}
+func (a *notifyingAgent) Waiting() []notify.Backlog { return a.notifier.Backlogs() }
 
 // Stored implements metrics.Source.
 func (a *notifyingAgent) Stored() bool { return a.notifier.StateWriteFault() == "" }
 
 // Notifications implements metrics.Source.
-func (a *notifyingAgent) Notifications() []metrics.NotificationCount {
-	var all []metrics.NotificationCount
-	for _, c := range a.notifier.Counts() {
-		all = append(all, metrics.NotificationCount{Receiver: c.Receiver, Result: string(c.Result), Count: c.Count})
-	}
-	return all
-}
+func (a *notifyingAgent) Notifications() []notify.DeliveryCount { return a.notifier.Counts() }

@@ -17,7 +17,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/oneshot"
 	"vault-plugin-secrets-oracle-financials/agent/output"
 	"vault-plugin-secrets-oracle-financials/agent/vaultauth"
-	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 const (
@@ -126,12 +125,7 @@ func (c *connection) rotate(ctx context.Context, args []string) error {
 	}
 
 	c.warn("%s: %s", c.label(name), describeOutcome(result))
-	shown := output.StatusView{
-		Mounts:    c.config.Mounts,
-		Namespace: c.engine.Namespace(),
-		Now:       clock.Now(),
-		Statuses:  []estate.Status{result.Status},
-	}
+	shown := c.estateOfAnswers([]oneshot.StatusResult{{Status: result.Status}})
 	return c.showWithCode(c.detailed(shown), rotateCode(result))
 }
 

@@ -221,10 +221,6 @@ func cacheDir() string {
 
 // names resolves arguments of the form NAME or MOUNT/NAME.
 func (c *connection) names(ctx context.Context, texts []string) ([]oneshot.IntegrationRef, error) {
-	texts, err := oneshot.CorrectIntegrationNameCase(ctx, c.engine, c.config.Mounts, texts)
-	if err != nil {
-		return nil, err
-	}
 	return oneshot.Resolve(ctx, c.engine, c.config.Mounts, texts)
 }
 

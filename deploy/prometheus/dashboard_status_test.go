@@ -12,6 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/metrics"
+	"vault-plugin-secrets-oracle-financials/agent/notify"
 )
 
 // These tests run the panels' queries on the agent's own metrics, and compare the result with what package estate tells the other outputs.
@@ -132,8 +133,8 @@ type busyAgent struct {
 }
 
 func (a busyAgent) TokenExpiry() (time.Time, bool) { return a.tokenEnd, true }
-func (busyAgent) Waiting() []metrics.ReceiverBacklog {
-	return []metrics.ReceiverBacklog{{Receiver: "mail"}}
+func (busyAgent) Waiting() []notify.Backlog {
+	return []notify.Backlog{{Receiver: "mail"}}
 }
 
 // healthyAgents returns agents that have nothing to report. Each lacks whatever its name does not mention.

@@ -18,17 +18,18 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/metrics"
+	"vault-plugin-secrets-oracle-financials/agent/notify"
 )
 
 // mounts is a metrics.Source without receivers.
 type mounts []estate.Mount
 
-func (m mounts) Snapshot() estate.Snapshot                { return estate.Snapshot{Mounts: m} }
-func (mounts) ReloadedOK() bool                           { return true }
-func (mounts) TokenExpiry() (time.Time, bool)             { return time.Time{}, false }
-func (mounts) Notifications() []metrics.NotificationCount { return nil }
-func (mounts) Waiting() []metrics.ReceiverBacklog         { return nil }
-func (mounts) Stored() bool                               { return true }
+func (m mounts) Snapshot() estate.Snapshot           { return estate.Snapshot{Mounts: m} }
+func (mounts) ReloadedOK() bool                      { return true }
+func (mounts) TokenExpiry() (time.Time, bool)        { return time.Time{}, false }
+func (mounts) Notifications() []notify.DeliveryCount { return nil }
+func (mounts) Waiting() []notify.Backlog             { return nil }
+func (mounts) Stored() bool                          { return true }
 
 // mountWith returns a mount with two integrations that have the same verdict and signer. promtool's clock starts in 1970.
 func mountWith(path string, reason account.Reason, severity account.Severity, signer account.SignerState) estate.Mount {
