@@ -20,56 +20,54 @@ type body struct {
 	soap          *message.SOAP  // nil if the body is not SOAP
 	coding        message.Coding // set only for a SOAP message
 
-	mappedBuffer        []byte            // the memory from allocateOffHeap that backs head; nil unless the buffer is large
-	reserved            memoryReservation // the memory reserved for head
-	replay              *replay           // takes over head when the request is first sent; nil for a small body
+	memory              reservation // for head
+	sending             *sentBody   // the body of the latest attempt; nil if that is small and uncompressed
+	consumed            bool        // an attempt has taken head, and the body cannot be sent again
 	decompressionFailed atomic.Bool
 }
 
-// bufferAndFindLogins buffers the beginning of the body. If the body is SOAP, it also finds the user names and passwords in it.
+// bufferAndFindLogins buffers the body if it is short enough to be repeated, and otherwise its beginning. If the body is SOAP, it also finds
+// the user names and passwords in it.
 func (b *body) bufferAndFindLogins(ctx context.Context, t *queueTicket, service message.NormalizedPath, header http.Header) error {
 	b.fullyBuffered = b.upload.length == 0
 	if b.fullyBuffered {
 		return nil
 	}
 
-	// A body gets a normal buffer first, and a large one only if a login may lie beyond that.
-	classes := []bufferSizeClass{t.queue.memory.normal, t.queue.memory.large}
+	// Search the beginning first, and more only if a login may lie beyond that.
+	limits := []int{normalBuffer, largeBuffer}
 	if b.upload.length > normalBuffer && service.NeedsWholeBody(header) {
-		classes = classes[1:] // skip the normal buffer, which the body would only occupy while it waits for a large one
+		limits = limits[1:] // the beginning would only occupy memory while the body waits for more
+	}
+	if b.upload.length <= repeatLimit { // also true if the length is unknown
+		if err := b.fill(ctx, t, repeatLimit); err != nil {
+			return err
+		}
 	}
 
-	for _, class := range classes {
-		if err := b.fill(ctx, t, class); err != nil {
+	for _, limit := range limits {
+		if err := b.fill(ctx, t, limit); err != nil {
 			return err
 		}
 		if !service.MayBeSOAP(header) {
 			return nil
 		}
-		if err := b.lockAndParseSOAPLogins(ctx, t, class, service, header); !errors.Is(err, message.ErrNeedMoreData) {
+		if err := b.parseSOAPLogins(service, header, limit); !errors.Is(err, message.ErrNeedMoreData) {
 			return err
 		}
 	}
 	return errTooLarge
 }
 
-// lockAndParseSOAPLogins calls parseSOAPLogins once no other body of the class is being inspected.
-func (b *body) lockAndParseSOAPLogins(ctx context.Context, t *queueTicket, class bufferSizeClass, service message.NormalizedPath, header http.Header) error {
-	if err := t.acquire(ctx, class.inspectionLock, 1); err != nil {
-		return err
-	}
-	defer class.inspectionLock.Release(1)
-	return b.parseSOAPLogins(service, header, class.maxBytesPerBuffer)
-}
-
-// fill reads until head has the whole body, or more than class.maxBytesPerBuffer bytes.
-func (b *body) fill(ctx context.Context, t *queueTicket, class bufferSizeClass) error {
-	for !b.fullyBuffered && len(b.head) <= class.maxBytesPerBuffer && ctx.Err() == nil {
+// fill reads until head has the whole body, or more than limit bytes.
+func (b *body) fill(ctx context.Context, t *queueTicket, limit int) error {
+	for !b.fullyBuffered && len(b.head) <= limit && ctx.Err() == nil {
 		if len(b.head) == cap(b.head) {
-			if err := b.grow(ctx, t, class); err != nil {
+			if err := b.grow(ctx, t, limit); err != nil {
 				return err
 			}
 		}
+
 		n, err := b.upload.Read(b.head[len(b.head):cap(b.head)])
 		b.head = b.head[:len(b.head)+n]
 		b.fullyBuffered = errors.Is(err, io.EOF)
@@ -77,59 +75,45 @@ func (b *body) fill(ctx context.Context, t *queueTicket, class bufferSizeClass) 
 			return err
 		}
 	}
-
-	b.reserved.shrink(cap(b.head))
 	return ctx.Err()
 }
 
-// grow enlarges the capacity of head. Each size includes one extra byte, which shows whether the body exceeds that size.
-func (b *body) grow(ctx context.Context, t *queueTicket, class bufferSizeClass) error {
-	finalSize := class.maxBytesPerBuffer + 1
-	if b.upload.length >= 0 {
-		finalSize = int(min(b.upload.length, int64(class.maxBytesPerBuffer))) + 1
+// grow enlarges head towards limit: at once if the body's length is known, and otherwise fourfold. The buffer has one extra byte, which
+// shows whether the body is longer.
+func (b *body) grow(ctx context.Context, t *queueTicket, limit int) error {
+	size := int(min(b.upload.length, int64(limit)))
+	isShort := b.upload.length <= normalBuffer
+	if b.upload.length < 0 {
+		size = min(max(4*(len(b.head)-1), smallBody), limit)
+		isShort = size <= shortBody
 	}
 
-	// The buffer doubles, but grows by at most normalBuffer at a time. A buffer for up to smallBody bytes needs no memory reservation.
-	doubled := 2*len(b.head) - 1 // len(b.head) includes one extra byte, which is not doubled
-	size := min(max(doubled, smallBody+1), len(b.head)+normalBuffer, finalSize)
-	if size > smallBody+1 {
-		if err := b.reserved.grow(ctx, t, class.fallbackMemory, size, finalSize); err != nil {
+	ceiling := longBodyCeiling
+	if isShort {
+		ceiling = shortBodyCeiling
+	}
+	if size > smallBody {
+		if err := t.reserve(ctx, &b.memory, size+1, ceiling); err != nil {
 			return err
 		}
 	}
 
-	// A large buffer is allocated once at its final size, and grows by reslicing. A normal buffer grows by copying.
-	switch {
-	case b.mappedBuffer != nil:
-		b.head = b.mappedBuffer[:len(b.head):size]
-	case class.maxBytesPerBuffer > normalBuffer:
-		b.mappedBuffer, b.reserved.freePages = allocateOffHeap(finalSize)
-		b.head = append(b.mappedBuffer[:0:size], b.head...)
-	case b.upload.length >= 0: // if the final size is already reserved, allocate all of it to avoid further copies
-		b.head = append(make([]byte, 0, max(size, b.reserved.size)), b.head...)
-	default:
-		b.head = append(make([]byte, 0, size), b.head...)
-	}
-
+	b.head = append(make([]byte, 0, size+1), b.head...)
 	return nil
 }
 
-// releaseBuffers frees the body's memory as soon as the transport no longer needs it. The request cannot be repeated afterwards.
-func (b *body) releaseBuffers() {
+// release gives up the buffer. The request cannot be repeated afterwards.
+func (b *body) release() {
 	b.head = nil
-	b.mappedBuffer = nil
-	b.reserved.free()
-	if b.replay != nil {
-		b.replay.freeAfterLastAttempt()
-	}
+	b.memory.shrink(0)
 }
 
-// close stops any sending of the body, and frees its memory.
+// close stops any sending of the body, and gives up the buffer.
 func (b *body) close() {
-	if b.replay != nil {
-		b.replay.latest.close()
+	if b.sending != nil {
+		_ = b.sending.Close() // never fails
 	}
-	b.releaseBuffers()
+	b.release()
 }
 
 // parseSOAPLogins decompresses up to limit bytes of the buffered body. If the body is SOAP, it stores its logins in b.soap.
@@ -139,13 +123,15 @@ func (b *body) parseSOAPLogins(service message.NormalizedPath, header http.Heade
 		return errUnknownCoding
 	}
 
-	text := b.head
-	textIsWhole := b.fullyBuffered
+	parsing := b.memory.budget.parsingLock(limit)
+	parsing.Lock()
+	defer parsing.Unlock()
+
+	text := b.head[:min(len(b.head), limit+1)]
+	textIsWhole := b.fullyBuffered && len(text) == len(b.head)
 	var err error
 	if coding != "" {
-		buffer, free := allocateOffHeap(limit + 1)
-		defer free()
-		text, err = decompressInto(buffer, coding, b.head)
+		text, err = decode(coding, b.head, limit)
 		textIsWhole = b.fullyBuffered && len(text) <= limit
 
 		// If only the decompressed text is too long, the rest can still be checked for damage.
@@ -169,26 +155,6 @@ func (b *body) parseSOAPLogins(service message.NormalizedPath, header http.Heade
 	return err
 }
 
-// decompressInto fills text with the decompressed content of raw, and returns the part that it filled.
-func decompressInto(text []byte, coding message.Coding, raw []byte) ([]byte, error) {
-	r, err := coding.Decode(bytes.NewReader(raw))
-	if err != nil {
-		return nil, err
-	}
-
-	filled := 0
-	for err == nil && filled < len(text) { // not io.ReadFull, which returns the same error for short and for truncated content
-		var n int
-		n, err = r.Read(text[filled:])
-		filled += n
-	}
-
-	if errors.Is(err, io.EOF) {
-		err = nil
-	}
-	return text[:filled], err
-}
-
 // decode returns the decompressed content of raw, or its first limit+1 bytes.
 func decode(coding message.Coding, raw []byte, limit int) ([]byte, error) {
 	r, err := coding.Decode(bytes.NewReader(raw))
@@ -198,22 +164,31 @@ func decode(coding message.Coding, raw []byte, limit int) ([]byte, error) {
 	return io.ReadAll(io.LimitReader(r, int64(limit)+1))
 }
 
-// rewind returns the original body from its start, and its length or -1. Unless the body is small, the reader is a *replayReader. It returns
-// errRefused if an earlier attempt sent bytes that were not kept.
-func (b *body) rewind(m *memoryLimiter) (io.Reader, int64, error) {
-	if b.replay == nil && b.reserved.size == 0 {
-		return bytes.NewReader(b.head), int64(len(b.head)), nil
+// open returns the original body from its start, and its length or -1. A body above repeatLimit can be opened only once.
+func (b *body) open() (io.Reader, int64, error) {
+	if b.consumed {
+		return nil, 0, errNotRepeated
 	}
-	if b.replay == nil {
-		b.replay = newReplay(b, m)
+
+	head := bytes.NewReader(b.head)
+	if b.fullyBuffered && head.Size() <= repeatLimit {
+		return head, head.Size(), nil
 	}
-	if a := b.replay.startNextAttempt(); a != nil {
-		return a, b.replay.length, nil
+
+	// Free the buffer as soon as it has been sent, because the rest of the upload and Oracle's answer may take long.
+	b.consumed = true
+	b.head = nil
+	free := readerFunc(func([]byte) (int, error) {
+		b.memory.shrink(0)
+		return 0, io.EOF
+	})
+	if b.fullyBuffered {
+		return io.MultiReader(head, free), head.Size(), nil
 	}
-	return nil, 0, errRefused
+	return io.MultiReader(head, free, b.upload), b.upload.length, nil
 }
 
-// edit returns the body to send and its length, or -1 if that is unknown. The arguments original and length come from rewind. In a SOAP
+// edit returns the body to send and its length, or -1 if that is unknown. The arguments original and length come from open. In a SOAP
 // body, login replaces the login that the program sent.
 func (b *body) edit(original io.Reader, length int64, login message.Login) (io.Reader, int64, error) {
 	if b.soap == nil {
@@ -234,7 +209,7 @@ func (b *body) edit(original io.Reader, length int64, login message.Login) (io.R
 		return nil, 0, errDamaged
 	}
 	edited := b.coding.Encode(message.Splice(b.flagDecompressErrors(decoded), edits))
-	if !b.fullyBuffered {
+	if b.consumed {
 		return io.MultiReader(edited, original), -1, nil // the decompressor may leave trailing bytes unread
 	}
 	if length > normalBuffer {

@@ -10,7 +10,7 @@
 //	login.go      checks the program's login to the proxy, or with session.go its session
 //	forward.go    hands it to package client, which adds the credential and protects the account
 //	transport.go  is called by package client for each attempt
-//	send.go       sends that attempt, with a body from replay.go
+//	send.go       sends that attempt, with the body
 //	response.go   replaces the pod's address in links
 //	errors.go     answers if any of that fails
 package proxy

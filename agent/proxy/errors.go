@@ -33,8 +33,13 @@ var (
 		"send the request again later, and check the integration's status in Vault"}
 	errCredentialWithheld = &statusError{http.StatusBadGateway, Refused, "the integration's credential was rejected or replaced, and the proxy does not " +
 		"send it, because failed logins lock the account: follow the integration's status in Vault, or force a check if checks are paused"}
-	errExpectRejected = &statusError{http.StatusServiceUnavailable, Failed, "a gateway refused the proxy's Expect header after it had read " +
-		"the body, and Oracle did not process the request: send it again, and the proxy will omit that header"}
+	errNotRepeated = &statusError{http.StatusBadGateway, Refused, fmt.Sprintf("oracle rejected the integration's credential and did not "+
+		"process the request, and the proxy cannot repeat a body above %d MiB: send the request again", repeatLimit>>20)}
+	errNoHeaderMemory = &statusError{http.StatusServiceUnavailable, Failed, "the proxy has no memory left for headers of this size, " +
+		"and Oracle did not process the request: try again later"}
+
+	errHeaderTooLarge = invalid(http.StatusRequestHeaderFieldsTooLarge,
+		"its URL and headers are longer than %d KiB: shorten the query, or send fewer cookies", maxHeader>>10)
 
 	errStalled       = invalid(http.StatusRequestTimeout, "the upload sent nothing for %s: send the request again", stallLimit)
 	errCutOff        = invalid(http.StatusBadRequest, "the upload ended before the body was complete: send the request again")

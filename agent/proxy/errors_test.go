@@ -101,6 +101,7 @@ func TestInvalidRequestsDoNotReachThePod(t *testing.T) {
 				head("CONNECT", "pod.example:443"), get("http://other.example/"),
 				get("/analytics/saw.dll?Go&NQUser=a&NQPassword=Stale"), post("/xmlpserver/login.jsp", "id=a&passwd=Stale"),
 				post(erp, cut(envelope(security("Stale"), "")), xml),
+				post(erp, envelope("", "<a"+strings.Repeat(` b=">"`, 6000)+"><a"+strings.Repeat(` b='"'`, 6000)+"/></a>"), xml),
 				post(erp, cut(gzipped(envelope("", "x"))), xml, gzip),
 				post(erp, cut(gzipped(envelope("", strings.Repeat("x", 1<<20)))), xml, gzip),
 				post(erp, cut(gzipped(envelope("", noise(1<<20)))), xml, gzip),
@@ -110,6 +111,7 @@ func TestInvalidRequestsDoNotReachThePod(t *testing.T) {
 			405: {head("TRACE", "/x")},
 			413: {post(publisher, report(noise(8<<20), "OLD", "Stale"))},
 			415: {post(erp, "x", xml, "Content-Encoding: compress")},
+			431: {get("/x", "Cookie: "+noise(64<<10)), get("/x?q=" + strings.Repeat("x", 64<<10))},
 		} {
 			for _, request := range requests {
 				f.want(status, request)

@@ -94,7 +94,7 @@ func (x *exchange) prepareFinalResponse(response *http.Response) error {
 		return errProtocolSwitched
 	}
 
-	x.body.releaseBuffers()
+	x.body.release()
 	x.queueTicket.leaveQueue()
 
 	x.trackSession(response)
@@ -105,13 +105,9 @@ func (x *exchange) prepareFinalResponse(response *http.Response) error {
 // prepareEarlyResponse prepares a response that arrived before the end of the upload. It discards the part of the upload that is not sent
 // to the pod. The handler must call wait before it returns.
 func (x *exchange) prepareEarlyResponse(response *http.Response) (wait func()) {
-	if x.body.replay == nil {
-		return x.body.upload.drainInBackground(nil)
-	}
-
-	sending := x.body.replay.latest
+	sending := x.body.sending
 	if response.StatusCode < http.StatusMultipleChoices {
-		return x.body.upload.drainInBackground(sending.done)
+		return x.body.upload.drainInBackground(sending.closed)
 	}
 
 	// At a status of 300 or more, a program may stop its upload and wait for the end of the response. Give the response a Content-Length to
@@ -123,7 +119,7 @@ func (x *exchange) prepareEarlyResponse(response *http.Response) (wait func()) {
 		response.Header.Set("Content-Length", strconv.Itoa(len(text)))
 	}
 
-	sending.readsSuspended.Store(true) // stop sending the body after an error status (RFC 9112, section 9.5)
+	sending.suspended.Store(true) // stop sending the body after an error status (RFC 9112, section 9.5)
 	return x.body.upload.drainInBackground(nil)
 }
 
@@ -185,8 +181,6 @@ func (x *exchange) roundTrip(r *http.Request) (*http.Response, error) {
 // reasonToWithhold returns the error that the program gets in place of the response, or nil if it may have the response.
 func (x *exchange) reasonToWithhold(r *http.Request, response *http.Response) error {
 	switch {
-	case x.cannotResendAfter417:
-		return errExpectRejected
 	case x.responseHasPassword:
 		return errPasswordInResponse
 	case response.StatusCode != http.StatusUnauthorized:

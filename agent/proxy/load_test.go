@@ -29,7 +29,7 @@ func TestEndlessLogonsDisplaceOnlyUnusedSessions(t *testing.T) {
 func TestThirtyTwoRequestsOfAnySizeRunConcurrently(t *testing.T) {
 	t.Parallel()
 	for _, request := range []string{
-		post(rest, noise(256<<10)), post(rest, noise(1<<20)), post(publisher, report(noise(1<<20), "OLD", "Stale")),
+		post(rest, noise(256<<10)), post(rest, noise(1<<20)), post(publisher, report(noise(2<<20), "OLD", "Stale")),
 		chunked(publisher, gzipped(report(noise(300_000), "OLD", "Stale")), "Content-Encoding: gzip"),
 	} {
 		run(t, config.Proxy{}, func(t *testing.T, f *fixture) {
@@ -89,7 +89,7 @@ func TestWaitingEnvelopesDelayNoOrdinaryUpload(t *testing.T) {
 	t.Parallel()
 	run(t, config.Proxy{}, func(_ *testing.T, f *fixture) {
 		large := post(publisher, report(strings.Repeat("x", 8_000_000), "OLD", "Stale"), "Content-Type: text/xml")
-		defer parallel(2, func(int) { f.wantSlowly(200, large, 20_000) })()
+		defer parallel(5, func(int) { f.wantSlowly(200, large, 20_000) })()
 		time.Sleep(4 * time.Minute)
 		defer parallel(50, func(int) { f.want(503, large) })()
 		synctest.Wait()

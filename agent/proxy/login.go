@@ -171,7 +171,7 @@ func (x *exchange) checkValidateLoginUsers(ctx context.Context) error {
 	}
 
 	credential, err := x.proxy.client.Credential(ctx)
-	if err != nil || credential.Password.Reveal() == "" { // with a token, sendOnce rejects validateLogin for any user
+	if err != nil || credential.Password.Reveal() == "" { // with a token, sendWithBody rejects validateLogin for any user
 		return err
 	}
 

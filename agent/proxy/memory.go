@@ -2,174 +2,147 @@ package proxy
 
 import (
 	"context"
-	"maps"
-	"slices"
 	"sync"
-	"sync/atomic"
-
-	"golang.org/x/sync/semaphore"
 )
 
+// Sizes of one body, in bytes.
 const (
-	// smallBody is how many bytes of a request body are read without reserving memory. Short requests therefore never wait for memory.
+	// smallBody is how much of a request body is read without a reservation, so that most requests never wait for memory.
 	smallBody = 4 << 10
-	// normalBuffer is how many bytes of a body are buffered, for inspection and for a retry after a 401. The rest is streamed.
+	// shortBody is the size up to which a body of unknown length is taken for a short one.
+	shortBody = 64 << 10
+	// normalBuffer is how much of a request body is searched for a login, unless the login may come later.
 	normalBuffer = 256 << 10
-	// largeBuffer is the size limit, in bytes, for buffering a WSDL, a feed, or a SOAP request whose login may lie beyond normalBuffer.
+	// repeatLimit is the size of the longest request body that is kept, to be sent again after a 401.
+	repeatLimit = 1 << 20
+	// largeBuffer is the size limit for a WSDL, a feed, or a SOAP request whose login may lie beyond normalBuffer.
 	largeBuffer = 8 << 20
-
-	// sharedMemory is the size in bytes of the pool from which all buffers reserve memory step by step, as their bodies arrive.
-	sharedMemory = 3 << 20
-	// replayMemory is how many bytes of sent bodies are kept for another attempt. It has room for 32 normal buffers, because package client
-	// by default sends 32 requests at a time with a token.
-	replayMemory = 32 * (normalBuffer + 1)
-	// streamedReplayMemory is how much of replayMemory may be in use for a body to keep its streamed bytes, which follow its buffered
-	// beginning.
-	streamedReplayMemory = 6 << 20
 )
 
-// A memoryLimiter limits the bytes that the buffers of all request bodies hold.
+// Sizes of a request's line and headers together, in bytes.
+const (
+	smallHeader = 8 << 10 // needs no reservation
+	maxHeader   = 64 << 10
+)
+
+// A reservation may grow only while the bytes in use stay within its ceiling. Long uploads therefore leave room for the longest response,
+// both leave room for short bodies, and all leave room for headers, which cannot wait.
+const (
+	longBodyCeiling  = 32 * (repeatLimit + 1) // by default, package client sends 32 requests at a time with a token
+	responseCeiling  = 42 << 20
+	shortBodyCeiling = 44 << 20
+	headerCeiling    = 46 << 20
+)
+
+// A memoryBudget limits the bytes that one proxy holds for headers, request bodies and XML responses.
 //
-// A buffer grows step by step in the shared memory, so a slow upload holds little more than it has sent. No buffer waits for shared memory,
-// because half-full buffers would deadlock waiting for each other. If the shared memory is used up, a buffer waits until the fallback
-// memory of its class has room for its final size.
+// Whatever fits is granted at once, even if others wait. A semaphore would serve them in order, so that one long body held up all short ones.
 //
-// When a normal buffer is sent, it is counted against replayMemory instead, if there is room. No request ever waits for that memory. Any
-// other buffer that has been sent is kept for a retry only until another buffer needs memory.
-type memoryLimiter struct {
-	shared          *semaphore.Weighted
-	normal, large   bufferSizeClass
-	replayBytesUsed atomic.Int64
+// A body of unknown length grows in steps, and half-read bodies could fill the budget and wait for each other. So one reservation at a time
+// may overdraw the budget, by at most largeBuffer. It never waits, and frees its memory for the next.
+type memoryBudget struct {
+	mu        sync.Mutex
+	used      int           // the sum of all reservations but the overdraft
+	overdraft *reservation  // nil if the budget is not overdrawn
+	freed     chan struct{} // closed when memory is freed; nil while nobody waits
 
-	mu                 sync.Mutex       // taken after the lock of a replay
-	reclaimable        map[*replay]bool // sent bodies whose shared or fallback memory may be freed
-	waitingBufferCount int              // number of buffers that are waiting for memory
+	// Parsing takes several times the size of a text, so one short and one long text are parsed at a time.
+	parsingShort, parsingLong sync.Mutex
 }
 
-// A bufferSizeClass holds the semaphores that are shared by all buffers with one size limit, normalBuffer or largeBuffer.
-type bufferSizeClass struct {
-	maxBytesPerBuffer int
-	fallbackMemory    *semaphore.Weighted
-	inspectionLock    *semaphore.Weighted // lets one body be inspected at a time, since that may take several times maxBytesPerBuffer
+// parsingLock returns the lock to hold while a text of up to size bytes is decompressed and parsed.
+func (m *memoryBudget) parsingLock(size int) *sync.Mutex {
+	if size <= normalBuffer {
+		return &m.parsingShort
+	}
+	return &m.parsingLong
 }
 
-func newMemoryLimiter() *memoryLimiter {
-	class := func(limit, buffers int) bufferSizeClass {
-		return bufferSizeClass{limit, semaphore.NewWeighted(int64(buffers * (limit + 1))), semaphore.NewWeighted(1)}
-	}
-	// The fallback memory of the large class has room for two buffers, so that one slow upload cannot occupy all of it.
-	return &memoryLimiter{
-		shared:      semaphore.NewWeighted(sharedMemory),
-		normal:      class(normalBuffer, 16),
-		large:       class(largeBuffer, 2),
-		reclaimable: map[*replay]bool{},
-	}
+// A reservation is the part of a budget that one buffer holds.
+type reservation struct {
+	budget *memoryBudget
+	size   int // guarded by budget.mu
 }
 
-// tryReserveForReplay reserves n bytes of replayMemory, and reports whether it did. It fails if more than limit bytes would be in use.
-func (m *memoryLimiter) tryReserveForReplay(n, limit int) bool {
-	if m.replayBytesUsed.Add(int64(n)) <= int64(limit) {
-		return true
-	}
-	m.replayBytesUsed.Add(-int64(n))
-	return false
+// tryGrow enlarges r to size bytes if that fits within ceiling, and reports whether it did.
+func (r *reservation) tryGrow(size, ceiling int) bool {
+	r.budget.mu.Lock()
+	defer r.budget.mu.Unlock()
+	return r.tryGrowLocked(size, ceiling)
 }
 
-// tryMarkReclaimable records that r has been sent, so that its memory may be freed when another buffer needs it. If a buffer is already
-// waiting for memory, it records nothing and returns false.
-func (m *memoryLimiter) tryMarkReclaimable(r *replay) bool {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if m.waitingBufferCount == 0 {
-		m.reclaimable[r] = true
+func (r *reservation) tryGrowLocked(size, ceiling int) bool {
+	m := r.budget
+	if m.overdraft != r {
+		if m.used-r.size+size > ceiling {
+			return false
+		}
+		m.used += size - r.size
 	}
-	return m.waitingBufferCount == 0
-}
-
-// unmarkReclaimable removes r from the sent bodies whose memory may be freed for other buffers.
-func (m *memoryLimiter) unmarkReclaimable(r *replay) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	delete(m.reclaimable, r)
-}
-
-// reclaimSentBodies frees the memory of the sent bodies that are marked as reclaimable. Until done is called, the caller counts as waiting
-// for memory, so tryMarkReclaimable fails.
-func (m *memoryLimiter) reclaimSentBodies() (done func()) {
-	m.mu.Lock()
-	m.waitingBufferCount++
-	sent := slices.Collect(maps.Keys(m.reclaimable))
-	m.mu.Unlock()
-
-	for _, r := range sent {
-		r.freeIfFullySent()
-	}
-
-	return func() {
-		m.mu.Lock()
-		defer m.mu.Unlock()
-		m.waitingBufferCount--
-	}
-}
-
-// A memoryReservation is the amount of shared or fallback memory that one buffer holds.
-type memoryReservation struct {
-	from      *semaphore.Weighted
-	size      int
-	freePages func() // not nil if the buffer comes from allocateOffHeap
-}
-
-// grow enlarges r to size bytes of shared memory. If that much is not free, even after reclaiming sent bodies, grow waits for final bytes
-// of the fallback memory instead.
-func (r *memoryReservation) grow(ctx context.Context, t *queueTicket, fallback *semaphore.Weighted, size, final int) error {
-	m := t.queue.memory
-	if size <= r.size || r.growShared(m, size) {
-		return nil
-	}
-	defer m.reclaimSentBodies()()
-
-	if r.growShared(m, size) {
-		return nil
-	}
-	if err := t.acquire(ctx, fallback, final); err != nil {
-		return err
-	}
-
-	r.shrink(0)
-	r.from = fallback
-	r.size = final
-	return nil
-}
-
-func (r *memoryReservation) growShared(m *memoryLimiter, size int) bool {
-	held := 0
-	if r.from == m.shared {
-		held = r.size
-	}
-
-	if !m.shared.TryAcquire(int64(size - held)) {
-		return false
-	}
-
-	r.shrink(held)
-	r.from = m.shared
 	r.size = size
 	return true
 }
 
-// shrink releases all but size bytes of the reservation.
-func (r *memoryReservation) shrink(size int) {
-	if size < r.size {
-		r.from.Release(int64(r.size - size))
-		r.size = size
+// grow enlarges r to size bytes. It waits until that fits within ceiling, or until r may overdraw the budget.
+func (r *reservation) grow(ctx context.Context, size, ceiling int) error {
+	m := r.budget
+	m.mu.Lock()
+	defer m.mu.Unlock()
+
+	for !r.tryGrowLocked(size, ceiling) {
+		if m.overdraft == nil {
+			m.overdraft = r
+			m.freeLocked(r.size)
+			continue
+		}
+
+		if m.freed == nil {
+			m.freed = make(chan struct{})
+		}
+		freed := m.freed
+
+		m.mu.Unlock()
+		select {
+		case <-freed:
+		case <-ctx.Done():
+		}
+		m.mu.Lock()
+
+		if ctx.Err() != nil {
+			return ctx.Err()
+		}
+	}
+	return nil
+}
+
+// shrink frees all but size bytes of r.
+func (r *reservation) shrink(size int) {
+	m := r.budget
+	m.mu.Lock()
+	defer m.mu.Unlock()
+
+	if size >= r.size {
+		return
+	}
+	freed := r.size - size
+	r.size = size
+	if m.overdraft == r {
+		freed = 0
+	}
+	m.freeLocked(freed)
+
+	// End the overdraft as soon as possible, because its request may wait for Oracle for hours.
+	if o := m.overdraft; o != nil && (o.size == 0 || m.used+o.size <= longBodyCeiling) {
+		m.used += o.size
+		m.overdraft = nil
 	}
 }
 
-// free releases the whole reservation and any pages from allocateOffHeap. The buffer must not be used afterwards.
-func (r *memoryReservation) free() {
-	if r.freePages != nil {
-		r.freePages()
-		r.freePages = nil
+// freeLocked takes n bytes out of use, and wakes all who wait.
+func (m *memoryBudget) freeLocked(n int) {
+	m.used -= n
+	if m.freed != nil {
+		close(m.freed)
+		m.freed = nil
 	}
-	r.shrink(0)
 }

@@ -7,7 +7,6 @@ import (
 	"net/http/httputil"
 	"strings"
 	"sync/atomic"
-	"time"
 
 	"github.com/hashicorp/go-hclog"
 
@@ -57,10 +56,10 @@ type Proxy struct {
 	users      *web.Users           // the users of the web config file, accepted in addition to the connector's login
 	sessions   sessionTable
 	queue      *requestSendQueue
+	memory     memoryBudget
 	reverse    httputil.ReverseProxy
 
-	warnedOfCookie   atomic.Bool
-	expectRejectedAt atomic.Pointer[time.Time] // when a request last got a 417 for the proxy's Expect header
+	warnedOfCookie atomic.Bool
 }
 
 // New returns a proxy. It does not read Vault yet.
@@ -97,23 +96,31 @@ func (p *Proxy) BlockedURLPathCount() int { return len(p.client.HeldPaths()) }
 
 // An exchange is the state of one request.
 type exchange struct {
-	proxy                *Proxy
-	request              *http.Request
-	normalizedPath       message.NormalizedPath
-	queueTicket          *queueTicket
-	body                 *body
-	omitsCredential      bool                // the request is sent without the credential
-	responseBuffered     bool                // the whole response is in memory
-	podURLIfNoCredential string              // the pod's URL, if omitsCredential is set
-	caller               authenticatedCaller // who logged in to the proxy
-	transportTries       int                 // how often http.Transport has tried the current send; used to stop its retries
-	responseHasPassword  bool                // the response contains the integration's password
-	cannotResendAfter417 bool                // the response is a 417 for the proxy's Expect header, and the body cannot be sent again
+	proxy                        *Proxy
+	request                      *http.Request
+	normalizedPath               message.NormalizedPath
+	queueTicket                  *queueTicket
+	body                         *body
+	headerMemory, responseMemory reservation
+	omitsCredential              bool                // the request is sent without the credential
+	responseBuffered             bool                // the whole response is in memory
+	podURLIfNoCredential         string              // the pod's URL, if omitsCredential is set
+	caller                       authenticatedCaller // who logged in to the proxy
+	transportTries               int                 // how often http.Transport has tried the current send; used to stop its retries
+	responseHasPassword          bool                // the response contains the integration's password
 }
 
 // ServeHTTP implements http.Handler.
 func (p *Proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	x := &exchange{proxy: p, request: r, normalizedPath: message.NormalizePath(r.URL.Path), body: &body{upload: newIncomingBodyReader(w, r)}}
+	x := &exchange{
+		proxy:          p,
+		request:        r,
+		normalizedPath: message.NormalizePath(r.URL.Path),
+		body:           &body{upload: newIncomingBodyReader(w, r), memory: reservation{budget: &p.memory}},
+		headerMemory:   reservation{budget: &p.memory},
+		responseMemory: reservation{budget: &p.memory},
+	}
+	defer x.headerMemory.shrink(0)
 	defer x.body.upload.close()
 	if err := x.admitAndHandle(r.Context(), w); err != nil {
 		x.fail(w, err)
@@ -122,6 +129,9 @@ func (p *Proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // admitAndHandle admits a request to the queue and handles it. If it returns an error, it has written no response.
 func (x *exchange) admitAndHandle(ctx context.Context, w http.ResponseWriter) (err error) {
+	if err := x.reserveHeaderMemory(); err != nil {
+		return err
+	}
 	if err := x.checkSafeToForward(); err != nil {
 		return err
 	}
@@ -138,6 +148,7 @@ func (x *exchange) admitAndHandle(ctx context.Context, w http.ResponseWriter) (e
 	}
 	defer x.queueTicket.leaveQueue()
 	defer x.body.close()
+	defer x.responseMemory.shrink(0)
 
 	// A broken upload, or too long a wait in the queue, is the cause of any error that follows from it.
 	if err := x.authenticateAndForward(ctx, w); err != nil {
@@ -160,6 +171,24 @@ func (x *exchange) authenticateAndForward(ctx context.Context, w http.ResponseWr
 		return err
 	}
 	return x.forward(ctx, w)
+}
+
+// reserveHeaderMemory counts a long request line and headers against the budget. It does not wait, because they are in memory already.
+func (x *exchange) reserveHeaderMemory() error {
+	size := len(x.request.RequestURI) + len(x.request.Host)
+	for name, values := range x.request.Header {
+		for _, value := range values {
+			size += len(name) + len(value)
+		}
+	}
+
+	switch {
+	case size > maxHeader:
+		return errHeaderTooLarge
+	case size > smallHeader && !x.headerMemory.tryGrow(size, headerCeiling):
+		return errNoHeaderMemory
+	}
+	return nil
 }
 
 // checkSafeToForward returns an error if a request is not meant for the pod, or must not get the credential.

@@ -20,7 +20,7 @@ func TestExpectAndUpgradeEndAtTheProxy(t *testing.T) {
 	run(t, config.Proxy{}, func(t *testing.T, f *fixture) {
 		for _, length := range []int{10, 1 << 20} {
 			a := f.want(200, post(rest, noise(length), "Expect: 100-continue", "Connection: Upgrade, HTTP2-Settings", "Upgrade: h2c", "HTTP2-Settings: AA"))
-			if got := f.take()[0].Header; a.Interim != 1 || got.Get("Upgrade")+got.Get("HTTP2-Settings") != "" {
+			if got := f.take()[0].Header; a.Interim != 1 || got.Get("Expect")+got.Get("Upgrade")+got.Get("HTTP2-Settings") != "" {
 				t.Errorf("%d interim answers; the pod got %v", a.Interim, got)
 			}
 		}
@@ -40,34 +40,70 @@ func TestLinksUseTheOuterAddress(t *testing.T) {
 	}
 }
 
-func TestRefusedRequestIsRepeatedUnlessItsBodyIsGone(t *testing.T) {
+func TestRefusedRequestIsRepeatedUpToOneMiB(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		length, status int
 		readsFirst     bool
-	}{{100, 200, true}, {256 << 10, 200, true}, {1 << 20, 200, false}, {1 << 20, 200, true}, {7 << 20, 200, false}, {7 << 20, 502, true}} {
+	}{{100, 200, true}, {256 << 10, 200, true}, {1 << 20, 200, false}, {1 << 20, 200, true}, {1<<20 + 1, 502, false}, {7 << 20, 502, true}} {
 		run(t, config.Proxy{}, func(t *testing.T, f *fixture) {
 			f.want(200, get(rest))
 			f.take()
 			f.set(func() { f.served, f.live, f.readsFirst = 2, 2, c.readsFirst })
 
-			f.want(c.status, post(rest, noise(c.length)))
+			request := post(rest, noise(c.length))
+			if a := f.want(c.status, request); c.status == 502 {
+				if want := "above 1 MiB: send the request again"; !strings.Contains(a.Body, want) {
+					t.Errorf("%+v: error = %q, want %q in it", c, a.Body, want)
+				}
+				f.want(200, request)
+			}
 
 			got := f.take()
 			if f.most != 1 {
 				t.Errorf("%+v: got %d failed logins, want 1", c, f.most)
 			}
-			if c.status == 200 {
-				if len(got) != 1 {
-					t.Fatalf("%+v: got %d requests, want 1", c, len(got))
-				}
-				if body, want := got[0].Body, noise(c.length); body != want {
-					t.Errorf("%+v: body = %.40q (%d bytes), want %.40q (%d bytes)", c, body, len(body), want, len(want))
-				}
+			if len(got) != 1 {
+				t.Fatalf("%+v: got %d requests, want 1", c, len(got))
 			}
-
-			f.want(200, get(rest))
+			if body, want := got[0].Body, noise(c.length); body != want {
+				t.Errorf("%+v: body = %.40q (%d bytes), want %.40q (%d bytes)", c, body, len(body), want, len(want))
+			}
 		})
+	}
+}
+
+// The proxy asks for such an upload again, so a program may well go on sending it.
+func TestResentUploadsCostNoMoreLoginsThanShortRequests(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		path string
+		settings
+	}{{"/closed", settings{live: 1}}, {"/closed", settings{live: 1, tokens: true}}, {rest, settings{live: 2}}, {rest, settings{live: 2, checks: true}}} {
+		refusals := func(request string) (n int) {
+			run(t, config.Proxy{}, func(_ *testing.T, f *fixture) {
+				f.tokens = c.tokens
+				f.want(200, get(rest))
+
+				f.set(func() {
+					f.live, f.checks = c.live, c.checks
+					f.gateway = func(_ http.ResponseWriter, r *http.Request) bool {
+						if r.Method == http.MethodPost {
+							f.set(func() { n++ })
+						}
+						return false
+					}
+				})
+				for range 6 {
+					f.want(502, request)
+				}
+			})
+			return n
+		}
+
+		if long, short := refusals(post(c.path, noise(2<<20))), refusals(post(c.path, "{}")); long > short {
+			t.Errorf("%+v: the pod refused %d uploads, want at most the %d of a short request", c, long, short)
+		}
 	}
 }
 

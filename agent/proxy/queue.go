@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/hashicorp/go-hclog"
-	"golang.org/x/sync/semaphore"
 	"golang.org/x/time/rate"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
@@ -23,19 +22,17 @@ const (
 	slowWait = 2 * time.Second
 )
 
-// A requestSendQueue limits how many requests wait to be sent, how long they wait, and how much memory they use. Package client decides
-// which request is sent next.
+// A requestSendQueue limits how many requests wait to be sent, and how long they wait. Package client decides which request is sent next.
 type requestSendQueue struct {
 	log              hclog.Logger
 	warningLimiter   rate.Sometimes
-	memory           *memoryLimiter
 	waiting          atomic.Int64 // requests that have not been sent
 	readyToSendCount atomic.Int64 // waiting requests that need no more of their upload before they can be sent
 	inFlightCount    atomic.Int64 // requests with a credential that wait for Oracle's answer
 }
 
 func newQueue(log hclog.Logger) *requestSendQueue {
-	return &requestSendQueue{log: log, warningLimiter: rate.Sometimes{Interval: 10 * time.Second}, memory: newMemoryLimiter()}
+	return &requestSendQueue{log: log, warningLimiter: rate.Sometimes{Interval: 10 * time.Second}}
 }
 
 // A queueTicket tracks one request's place in the queue. Only one goroutine at a time uses it.
@@ -63,7 +60,7 @@ func (q *requestSendQueue) overloaded(problem string) error {
 	cause := "earlier requests wait for Oracle: try again later, send fewer at a time, or raise max_in_flight if the integration uses tokens"
 	switch {
 	case q.readyToSendCount.Load() == 0:
-		cause = "other uploads are still on their way: try again later, or send fewer slow uploads at a time"
+		cause = "other uploads have not finished: try again later, or send fewer large or slow uploads at a time"
 	case q.inFlightCount.Load() == 0:
 		cause = "the proxy waits for a credential that it can use: try again later, and check the integration's status in Vault"
 	}
@@ -107,14 +104,14 @@ func (t *queueTicket) expire() {
 	t.cancel(t.queue.waitTimeoutError())
 }
 
-// acquire waits for n units of s. The time counts towards maxWait.
-func (t *queueTicket) acquire(ctx context.Context, s *semaphore.Weighted, n int) error {
-	if s.TryAcquire(int64(n)) {
+// reserve enlarges r to size bytes. The wait for that memory counts towards maxWait.
+func (t *queueTicket) reserve(ctx context.Context, r *reservation, size, ceiling int) error {
+	if r.tryGrow(size, ceiling) {
 		return nil
 	}
 	t.startWaitTimers()
 	defer t.stopWaitTimers()
-	return s.Acquire(ctx, int64(n))
+	return r.grow(ctx, size, ceiling)
 }
 
 // markReadyToSend records that enough of the body is buffered to send the request. From then until leaveQueue is called, all time counts towards

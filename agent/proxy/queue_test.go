@@ -74,7 +74,7 @@ func TestStalledUploadTimesOut(t *testing.T) {
 	for sent, delay := range map[int]time.Duration{1000: 0, 100_000: 0, 500_000: 30 * time.Second} {
 		run(t, config.Proxy{}, func(t *testing.T, f *fixture) {
 			f.want(200, get(rest))
-			stalled := parallel(2, func(int) { f.within(30*time.Second, 408, post(rest, noise(600_000))[:sent]) })
+			stalled := parallel(2, func(int) { f.within(30*time.Second, 408, post(rest, noise(2<<20))[:sent]) })
 			synctest.Wait()
 			f.within(delay, 200, post(rest, "{}"))
 			stalled()

@@ -32,25 +32,57 @@ func (x *exchange) replaceLinks(response *http.Response) error {
 	case format == message.Opaque, !known, !hasBody:
 		return nil
 	case format == message.XML:
-		return replaceXMLLinks(response, links, coding)
+		return x.replaceXMLLinks(response, links, coding)
 	}
 	return x.replaceJSONLinks(response, links, coding)
 }
 
 // replaceXMLLinks points the URLs in a WSDL, a schema or an Atom feed at the proxy. The body must fit into largeBuffer.
-func replaceXMLLinks(response *http.Response, links message.LinkRewriter, coding message.Coding) error {
-	text, complete, err := peekDecompressed(response, coding, largeBuffer)
+func (x *exchange) replaceXMLLinks(response *http.Response, links message.LinkRewriter, coding message.Coding) error {
+	size := largeBuffer
+	if response.ContentLength >= 0 {
+		size = int(min(response.ContentLength, largeBuffer))
+	}
+
+	// Oracle has already processed the request, so the response waits for memory as long as the program does.
+	source := response.Body
+	text, err := peek(response, shortBody)
+	if err == nil && len(text) > shortBody {
+		if err := x.responseMemory.grow(x.request.Context(), size, responseCeiling); err != nil {
+			return err
+		}
+		text, err = peekInto(make([]byte, 0, size+bytes.MinRead+1), response, largeBuffer)
+	}
+
+	parsing := x.proxy.memory.parsingLock(len(text))
+	if coding != "" {
+		parsing = x.proxy.memory.parsingLock(largeBuffer)
+	}
+	parsing.Lock()
+	defer parsing.Unlock()
+
+	if err == nil && len(text) <= largeBuffer && coding != "" {
+		text, err = decode(coding, text, largeBuffer)
+	}
 	if err != nil {
 		return nil //nolint:nilerr // the program gets the same damaged response as without the proxy
 	}
-	if !complete {
+	if len(text) > largeBuffer {
 		return errDescriptionTooLarge
 	}
 
 	edits := links.XMLEdits(text, response.Header.Get("Content-Type"))
+	if len(edits) == 0 {
+		return nil
+	}
 	edited := bytes.NewBuffer(make([]byte, 0, len(text)+message.Growth(edits)+bytes.MinRead))
 	_, _ = edited.ReadFrom(message.Splice(bytes.NewReader(text), edits)) // reading from memory cannot fail
-	return replaceBodyIfChanged(response, coding, text, edited.Bytes())
+
+	x.responseBuffered = true
+	response.Body = source // drops the original text
+	err = replaceBody(response, coding, edited.Bytes())
+	x.responseMemory.shrink(int(response.ContentLength))
+	return err
 }
 
 // replaceJSONLinks edits a short JSON body in memory, and any other while it is streamed.
@@ -58,13 +90,20 @@ func (x *exchange) replaceJSONLinks(response *http.Response, links message.LinkR
 	// Prefer to edit a short body in memory. It can then be sent with a Content-Length, and is not recompressed if it has no links.
 	worthWaiting := response.ContentLength > 0 || coding != "" || noTransform(x.request.Header, response.Header)
 	if response.ContentLength <= normalBuffer && worthWaiting {
-		text, complete, err := peekDecompressed(response, coding, normalBuffer)
+		text, err := peek(response, normalBuffer)
+		if err == nil && len(text) <= normalBuffer && coding != "" {
+			text, err = decode(coding, text, normalBuffer)
+		}
 		if err != nil {
 			return nil //nolint:nilerr // the program gets the same damaged response as without the proxy
 		}
-		if complete {
+
+		if len(text) <= normalBuffer {
 			x.responseBuffered = true
-			return replaceBodyIfChanged(response, coding, text, links.RewriteJSON(x.normalizedPath, text))
+			if edited := links.RewriteJSON(x.normalizedPath, text); !bytes.Equal(edited, text) {
+				return replaceBody(response, coding, edited)
+			}
+			return nil
 		}
 	}
 
@@ -86,19 +125,8 @@ func noTransform(request, response http.Header) bool {
 		httpguts.HeaderValuesContainsToken(response["Cache-Control"], "no-transform")
 }
 
-// peekDecompressed returns the decompressed body without consuming it, and reports whether it is within limit.
-func peekDecompressed(response *http.Response, coding message.Coding, limit int) (text []byte, complete bool, err error) {
-	if text, err = peek(response, limit); err == nil && len(text) <= limit && coding != "" {
-		text, err = decode(coding, text, limit)
-	}
-	return text, len(text) <= limit, err
-}
-
-// replaceBodyIfChanged replaces the response body with edited, compressed with coding. It does nothing if edited equals the original text.
-func replaceBodyIfChanged(response *http.Response, coding message.Coding, text, edited []byte) (err error) {
-	if bytes.Equal(edited, text) {
-		return nil
-	}
+// replaceBody replaces the response body with edited, compressed with coding.
+func replaceBody(response *http.Response, coding message.Coding, edited []byte) (err error) {
 	if coding != "" {
 		edited, err = io.ReadAll(coding.Encode(bytes.NewReader(edited)))
 	}
@@ -134,7 +162,12 @@ func (f closerFunc) Close() error { return f() }
 
 // peek returns the body, or its first limit+1 bytes, without consuming it. A read error is returned to the next reader too.
 func peek(response *http.Response, limit int) ([]byte, error) {
-	buffer := bytes.NewBuffer(make([]byte, 0, min(response.ContentLength, int64(limit))+bytes.MinRead))
+	return peekInto(make([]byte, 0, min(response.ContentLength, int64(limit))+bytes.MinRead), response, limit)
+}
+
+// peekInto is like peek, but starts with the given empty buffer.
+func peekInto(empty []byte, response *http.Response, limit int) ([]byte, error) {
+	buffer := bytes.NewBuffer(empty)
 	_, err := buffer.ReadFrom(io.LimitReader(response.Body, int64(limit)+1))
 	// After a read error, response.Body returns the same error again.
 	response.Body = readCloser{io.MultiReader(bytes.NewReader(buffer.Bytes()), response.Body), response.Body}

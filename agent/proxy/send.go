@@ -2,21 +2,13 @@ package proxy
 
 import (
 	"context"
-	"errors"
 	"io"
 	"net"
 	"net/http"
-	"net/http/httptrace"
-	"sync"
 	"sync/atomic"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/agent/proxy/message"
-	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
-
-// expectPause is how long the proxy sends no Expect header after a 417.
-const expectPause = time.Hour
 
 // send takes the request out of the queue, and sends r with the program's body. In a SOAP body, login replaces the program's own login.
 func (x *exchange) send(transport http.RoundTripper, r *http.Request, login message.Login) (*http.Response, error) {
@@ -30,53 +22,27 @@ func (x *exchange) send(transport http.RoundTripper, r *http.Request, login mess
 		defer x.queueTicket.queue.inFlightCount.Add(-1)
 	}
 
-	rejectedAt := x.proxy.expectRejectedAt.Load()
-	mayExpect := rejectedAt == nil || time.Since(*rejectedAt) >= expectPause
-	response, err := x.sendOnce(transport, r, login, mayExpect)
+	response, err := x.sendWithBody(transport, r, login)
 
-	// A gateway that refuses the header Expect gets the request again without it (RFC 9110, section 10.1.1).
-	if err == nil && rejectsExpect(response) {
-		x.proxy.expectRejectedAt.Store(new(clock.Monotonic()))
-		refusal := response
-		_ = refusal.Body.Close()
-
-		response, err = x.sendOnce(transport, r, login, false)
-		if errors.Is(err, errRefused) { // rewind returns errRefused if the body was not kept for a retry
-			x.cannotResendAfter417 = true
-			refusal.Body = http.NoBody
-			return refusal, nil
-		}
-	}
-
-	// After a 401, a second attempt may follow, and the queue limits the wait for it.
+	// After a 401, stop sending. A second attempt may follow, and the queue limits the wait for it.
 	if err == nil && response.StatusCode == http.StatusUnauthorized {
 		x.queueTicket.rejoinQueue()
+		if x.body.sending != nil {
+			_ = x.body.sending.Close() // never fails
+		}
 	}
 	return response, err
 }
 
-func rejectsExpect(response *http.Response) bool {
-	return response.StatusCode == http.StatusExpectationFailed && response.Request.Header.Get("Expect") != ""
-}
-
-// sendOnce makes one attempt to send the request.
-func (x *exchange) sendOnce(transport http.RoundTripper, r *http.Request, login message.Login, mayExpect bool) (*http.Response, error) {
+// sendWithBody makes one attempt to send the request.
+func (x *exchange) sendWithBody(transport http.RoundTripper, r *http.Request, login message.Login) (*http.Response, error) {
 	if x.body.soap != nil && x.body.soap.NeedsPassword && login.Username == "" {
 		return nil, errNeedsPassword
 	}
 
-	original, length, err := x.body.rewind(x.proxy.queue.memory)
+	original, length, err := x.body.open()
 	if err != nil {
 		return nil, err
-	}
-
-	// A long body may not fit into the memory for a second attempt, so use Expect to let the pod refuse the credential before the body is
-	// sent.
-	replayed, _ := original.(*replayReader) // nil for a body of up to smallBody bytes, which needs no replay
-	if replayed != nil && replayed.mayPreventResend && mayExpect {
-		var reacted func()
-		r, reacted = withExpect(r, replayed)
-		defer reacted()
 	}
 
 	content, length, err := x.body.edit(original, length, login)
@@ -93,8 +59,9 @@ func (x *exchange) sendOnce(transport http.RoundTripper, r *http.Request, login 
 	r.ContentLength = length
 	r.TransferEncoding = nil
 	switch {
-	case replayed != nil || x.body.coding != "":
-		r.Body = newSentBody(content, replayed)
+	case x.body.consumed || len(x.body.head) > smallBody || x.body.coding != "":
+		x.body.sending = newSentBody(content)
+		r.Body = x.body.sending
 	case length != 0:
 		r.Body = io.NopCloser(content) // the transport recognizes this type, and sends a short body in one packet with the header
 	case r.Header.Get("Content-Length") != "":
@@ -107,51 +74,44 @@ func (x *exchange) sendOnce(transport http.RoundTripper, r *http.Request, login 
 	if err != nil {
 		return nil, explainTransportError(r.URL.Host, err)
 	}
-
-	if replayed != nil && (response.StatusCode == http.StatusUnauthorized || rejectsExpect(response)) {
-		replayed.close() // stop sending, because further bytes might not be kept, which would prevent the retry
-	}
 	return response, nil
 }
 
-// withExpect returns a copy of r that asks for 100 Continue, so that the pod can refuse the credential before the body is sent. The
-// caller must call reacted once the pod has answered.
-func withExpect(r *http.Request, a *replayReader) (_ *http.Request, reacted func()) {
-	answered := make(chan struct{})
-	a.expectAnswered = answered
-	reacted = sync.OnceFunc(func() { close(answered) })
-	r = r.Clone(httptrace.WithClientTrace(r.Context(), &httptrace.ClientTrace{Got100Continue: reacted}))
-	r.Header.Set("Expect", "100-continue")
-	r.Close = true // otherwise the transport would send the body even after a refusal
-	return r, reacted
+// A sentBody is the request body of one attempt. The transport reads it in a goroutine that may outlive the attempt and the handler. Close
+// drops its buffer and compressors, because the request itself stays in memory until the response has ended.
+type sentBody struct {
+	content atomic.Pointer[io.Reader] // nil after Close
+	closed  chan struct{}
+	// suspended makes Read block until Close. A read error would make the transport drop the rest of the response.
+	suspended atomic.Bool
 }
 
-// A bufferFreeingBody is a request body that frees its buffers and compressors when the transport closes it. The request itself stays in memory
-// until it is answered.
-type bufferFreeingBody struct {
-	content atomic.Pointer[io.Reader]
-	attempt *replayReader // nil for a body of up to smallBody bytes, which needs no replay
-}
-
-func newSentBody(content io.Reader, a *replayReader) *bufferFreeingBody {
-	b := &bufferFreeingBody{attempt: a}
+func newSentBody(content io.Reader) *sentBody {
+	b := &sentBody{closed: make(chan struct{})}
 	b.content.Store(&content)
 	return b
 }
 
 // Read implements io.Reader.
-func (b *bufferFreeingBody) Read(p []byte) (int, error) {
+func (b *sentBody) Read(p []byte) (n int, err error) {
 	if content := b.content.Load(); content != nil {
-		return (*content).Read(p)
+		n, err = (*content).Read(p)
 	}
-	return 0, net.ErrClosed
+	if b.suspended.Load() {
+		<-b.closed
+	}
+
+	// After Close, the rest of the upload is being discarded, so io.EOF would pass a truncated body as complete.
+	if b.content.Load() == nil {
+		return 0, net.ErrClosed
+	}
+	return n, err
 }
 
 // Close implements io.Closer.
-func (b *bufferFreeingBody) Close() error {
-	b.content.Store(nil)
-	if b.attempt != nil {
-		b.attempt.close()
+func (b *sentBody) Close() error {
+	if b.content.Swap(nil) != nil {
+		close(b.closed)
 	}
 	return nil
 }

@@ -1,7 +1,6 @@
 package proxy
 
 import (
-	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -16,6 +15,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/agent/proxy/message"
 	"vault-plugin-secrets-oracle-financials/internal/evidence"
+	"vault-plugin-secrets-oracle-financials/internal/netfail"
 	"vault-plugin-secrets-oracle-financials/internal/netproxy"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
@@ -57,7 +57,6 @@ func NewTransport(roots *x509.CertPool) *http.Transport {
 			RootCAs:            roots,
 			ClientSessionCache: tls.NewLRUClientSessionCache(1),
 		},
-		ExpectContinueTimeout:  time.Second,
 		DisableCompression:     true,    // otherwise the transport adds Accept-Encoding and decompresses the response
 		MaxResponseHeaderBytes: 1 << 20, // the default is 10 MiB
 	}
@@ -105,27 +104,22 @@ func decompress(header http.Header, body io.Reader) (io.Reader, error) {
 
 // explainTransportError returns an error that says why the pod did not answer, and what to do.
 func explainTransportError(server string, err error) error {
-	var (
-		network     net.Error
-		lookup      *net.DNSError
-		operation   *net.OpError
-		certificate *tls.CertificateVerificationError
-	)
-
-	switch networkProxyErr := netproxy.Explain(err); {
-	case errors.Is(err, context.Canceled):
+	switch netfail.CauseOf(err) {
+	case netfail.Cancelled:
 		return err // the program closed its connection
-	case errors.As(err, &certificate):
+	case netfail.Certificate:
+		certificate, _ := errors.AsType[*tls.CertificateVerificationError](err)
 		return fmt.Errorf("the certificate of %s is not trusted (%w): name the file with its CA in server_ca_cert, or with --server-ca-cert",
 			server, certificate.Err)
-	case networkProxyErr != nil:
-		return fmt.Errorf("%s cannot be reached, because %w", server, networkProxyErr)
-	case errors.As(err, &lookup):
+	case netfail.Proxy:
+		return fmt.Errorf("%s cannot be reached, because %w", server, netproxy.Explain(err))
+	case netfail.Lookup:
 		return fmt.Errorf("the name of %s cannot be resolved (%w): check the integration's server_url, and check the name server of this machine", server, err)
-	case errors.As(err, &network) && network.Timeout():
+	case netfail.Timeout:
 		return fmt.Errorf("%s did not respond in time (%w): check the firewall, and check whether Oracle is in maintenance", server, err)
-	case errors.As(err, &operation) && operation.Op == "dial":
+	case netfail.Dial:
 		return fmt.Errorf("%s cannot be reached (%w): check the firewall, and check whether Oracle is in maintenance", server, err)
+	case netfail.PlainHTTP, netfail.Other:
 	}
 
 	return fmt.Errorf("the connection to %s ended before a response arrived (%w): "+

@@ -9,13 +9,10 @@ import (
 	"net/http/httptest"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
-	"vault-plugin-secrets-oracle-financials/agent/proxy"
 )
 
 // writeThenRead sends a request in pieces with a pause before each, and only then reads. The status is 0 if writing fails.
@@ -79,7 +76,8 @@ func TestEarlyAnswerReachesASlowProgram(t *testing.T) {
 		{"413 Long\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nno\r\n0\r\n\r\n", "no", 413},
 		{"403 No\r\nContent-Length: 200000\r\n\r\n" + page, page, 403},
 		{"302 Found\r\nLocation: /login\r\nContent-Length: 2\r\n\r\nno", "no", 302},
-		{"202 Accepted\r\nContent-Length: 2\r\n\r\nok", "ok", 202},
+		// Without "close", net/http waits 50 ms to reuse the connection. The flush that is due then would block on a mutex, which stops fake time.
+		{"202 Accepted\r\nConnection: close\r\nContent-Length: 2\r\n\r\nok", "ok", 202},
 		{"401 No\r\nContent-Length: 0\r\n\r\n", "", 502},
 	} {
 		for variant := range 8 {
@@ -128,7 +126,7 @@ func TestProgramThatStopsItsUploadGetsTheWholeRefusal(t *testing.T) {
 			answerAfter(w, r, 0, "HTTP/1.1 413 Long\r\n\r\nno").Close()
 			return true
 		}
-		if a := f.within(0, 413, post(rest, noise(1<<20))[:400_000]); a.Body != "no" || a.CutOff {
+		if a := f.within(0, 413, post(rest, noise(2<<20))[:400_000]); a.Body != "no" || a.CutOff {
 			t.Errorf("got %+v", a)
 		}
 	})
@@ -146,7 +144,7 @@ func TestPodMayAnswerWhileItReads(t *testing.T) {
 			return true
 		}
 
-		if a := f.wantSlowly(200, post(rest, noise(1_000_000)), 100_000); a.Body != "1000000" {
+		if a := f.wantSlowly(200, post(rest, noise(2_000_000)), 100_000); a.Body != "2000000" {
 			t.Errorf("the pod read %s bytes", a.Body)
 		}
 	})
@@ -179,88 +177,11 @@ func TestStatusOfABrokenAnswerArrives(t *testing.T) {
 			return true
 		}
 
-		for _, request := range []string{get(rest), post(rest, noise(1<<20))} {
+		for _, request := range []string{get(rest), post(rest, noise(2<<20))} {
 			if a := f.wantSlowly(429, request, 100_000); !a.CutOff {
 				t.Errorf("half an answer looks complete: %+v", a)
 			}
 		}
-	})
-}
-
-func TestRefusedExpectIsOmitted(t *testing.T) {
-	t.Parallel()
-	data := noise(3 << 20)
-	for _, c := range []struct {
-		delay time.Duration
-		reads int64
-	}{{0, 0}, {3 * time.Second, 0}, {3 * time.Second, 400_000}, {0, 4 << 20}} {
-		for _, request := range []string{post(rest, data), chunked(rest, data), post(erp, envelope(security("Stale"), data))} {
-			run(t, config.Proxy{}, func(t *testing.T, f *fixture) {
-				var refusals atomic.Int64
-				f.gateway = func(w http.ResponseWriter, r *http.Request) bool {
-					if r.Header.Get("Expect") == "" {
-						return false
-					}
-					refusals.Add(1)
-					time.Sleep(c.delay)
-					answerAfter(w, r, c.reads, "HTTP/1.1 417 No\r\nContent-Length: 0\r\n\r\n").Close()
-					return true
-				}
-
-				for i, want := range []int64{1, 1, 2} {
-					f.wantSlowly(200, request, 300_000)
-					if got := f.take(); len(got) != 1 || !strings.Contains(got[0].Body, data) || refusals.Load() != want {
-						t.Errorf("%+v, upload %d: %d requests, %d refusals", c, i, len(got), refusals.Load())
-					}
-					time.Sleep(40 * time.Minute)
-				}
-			})
-		}
-	}
-}
-
-// The gateway reads without a 100 Continue, so the uploads together send more than the proxy can keep.
-func TestLateRefusalOfExpectLosesNoParallelUpload(t *testing.T) {
-	t.Parallel()
-	run(t, config.Proxy{}, func(t *testing.T, f *fixture) {
-		f.tokens = true
-		f.want(200, get(rest))
-
-		f.take()
-		f.gateway = func(w http.ResponseWriter, r *http.Request) bool {
-			if r.Header.Get("Expect") == "" {
-				return false
-			}
-			conn := answerAfter(w, r, 0, "")
-			time.AfterFunc(3*time.Second, func() { fmt.Fprint(conn, "HTTP/1.1 417 No\r\nContent-Length: 0\r\n\r\n") })
-			_, _ = io.Copy(io.Discard, conn)
-			return true
-		}
-
-		data := noise(2 << 20)
-		parallel(10, func(int) { f.want(200, post(rest, data)) })()
-		if got := f.take(); len(got) != 10 || slices.ContainsFunc(got, func(r received) bool { return r.Body != data }) {
-			t.Errorf("%d uploads arrived, or one is damaged", len(got))
-		}
-	})
-}
-
-func TestRefusalOfExpectAfterALongBodyAsksToRepeat(t *testing.T) {
-	t.Parallel()
-	run(t, config.Proxy{}, func(t *testing.T, f *fixture) {
-		f.gateway = func(w http.ResponseWriter, r *http.Request) bool {
-			if r.Header.Get("Expect") != "" || r.URL.Path == "/always" {
-				answerAfter(w, r, r.ContentLength, "HTTP/1.1 417 No\r\nContent-Length: 0\r\n\r\n").Close()
-			}
-			return r.Header.Get("Expect") != "" || r.URL.Path == "/always"
-		}
-
-		request := post(rest, noise(7<<20))
-		if a := f.want(503, request); a.Header.Get("Retry-After") == "" || f.results[0] != proxy.Failed {
-			t.Errorf("got %+v", a)
-		}
-		f.want(200, request)
-		f.want(417, post("/always", "{}"))
 	})
 }
 
@@ -271,7 +192,7 @@ func TestThirtyTwoShortBodiesAreRepeated(t *testing.T) {
 		for version := range 3 { // later rounds fail if memory is not given back
 			f.want(200, post(rest, noise(7<<20)))
 			f.set(func() { f.served, f.live = version+2, version+2 })
-			parallel(32, func(int) { f.want(200, post(rest, noise(256<<10))) })()
+			parallel(32, func(int) { f.want(200, post(rest, noise(1<<20))) })()
 		}
 	})
 }
@@ -280,13 +201,13 @@ func TestAdviceOfA503NamesTheCause(t *testing.T) {
 	t.Parallel()
 	large := post(publisher, report(strings.Repeat("x", 8_000_000), "OLD", "Stale"), "Content-Type: text/xml")
 	for advice, occupy := range map[string]func(*fixture){
-		"max_in_flight": func(f *fixture) { f.want(200, get("/report")) },
-		"slow uploads":  func(f *fixture) { f.wantSlowly(200, large, 20_000) },
+		"max_in_flight": func(f *fixture) { parallel(2, func(int) { f.want(200, get("/report")) })() },
+		"slow uploads":  func(f *fixture) { parallel(5, func(int) { f.wantSlowly(200, large, 20_000) })() },
 	} {
 		run(t, config.Proxy{MaxInFlight: 2}, func(t *testing.T, f *fixture) {
 			f.handle = slowReports
 			f.want(200, get(rest))
-			defer parallel(2, func(int) { occupy(f) })()
+			defer parallel(1, func(int) { occupy(f) })()
 			time.Sleep(4 * time.Minute)
 			a := f.within(time.Minute, 503, large)
 			if !strings.Contains(a.Body, advice) || strings.Contains(a.Body, "max_in_flight") != (advice == "max_in_flight") {
@@ -326,20 +247,6 @@ func TestSlowDescriptionIsNotReportedAsUnsent(t *testing.T) {
 		f.noHeaderAuth, f.handle = true, slowReports
 		f.within(time.Minute, 502, get("/report?wsdl"))
 	})
-}
-
-func TestSentEnvelopeIsRepeatedUnlessItsMemoryWasNeeded(t *testing.T) {
-	t.Parallel()
-	large := post(publisher, report(strings.Repeat("x", 8_000_000), "OLD", "Stale"))
-	for others, status := range map[int]int{0: 200, 2: 502} {
-		run(t, config.Proxy{}, func(_ *testing.T, f *fixture) {
-			f.want(200, get(rest))
-			f.set(func() { f.served, f.live, f.readsFirst = 2, 2, true })
-			defer parallel(1, func(int) { f.want(status, large) })()
-			synctest.Wait()
-			parallel(others, func(int) { f.want(400, large[:len(large)-2]+"<<") })()
-		})
-	}
 }
 
 // Go's HTTP/2 client stops its upload at a refusal, and waits for the end of the stream.

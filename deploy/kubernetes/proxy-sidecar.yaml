@@ -63,6 +63,8 @@ spec:
           restartPolicy: Always
           image: registry.example.com/oracle-financials-agent:v0.1.0
           args: [proxy, gl-prod, --config=/etc/oracle-financials-agent/agent.yaml]
+          env:
+            - {name: GOMEMLIMIT, value: 80MiB} # makes Go collect garbage before the process nears the limit below
           resources:
             requests: {cpu: 20m, memory: 32Mi}
             limits: {memory: 128Mi}

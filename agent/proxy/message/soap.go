@@ -63,8 +63,7 @@ const (
 )
 
 // Inspect finds the logins in head, the decompressed beginning of a request body. If whole is true, head is the entire body. Inspect
-// returns nil if the body is not SOAP, and an error if the body may be SOAP but cannot be parsed. The results do not refer to head,
-// whose memory the caller may unmap.
+// returns nil if the body is not SOAP, and an error if the body may be SOAP but cannot be parsed. The results do not refer to head.
 func Inspect(service NormalizedPath, header http.Header, head []byte, whole bool) (*SOAP, error) {
 	in := soapInspector{normalizedPath: service}
 	err := in.findAndInspectEnvelope(header.Get("Content-Type"), head, whole)

@@ -20,8 +20,12 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// maxDepth is the deepest nesting of XML or JSON that is read.
-const maxDepth = 1000
+const (
+	// maxDepth is the deepest nesting of XML or JSON that is read.
+	maxDepth = 1000
+	// maxAttributes is how many attributes an XML element and its ancestors may have together. The decoder needs up to 30 times their size.
+	maxAttributes = 10_000
+)
 
 // An xmlDocument is XML in any character set, with a tokenizer over its UTF-8 form.
 type xmlDocument struct {
@@ -31,7 +35,8 @@ type xmlDocument struct {
 	unread           *bytes.Reader
 	decoder          *xml.Decoder
 	depth            int
-	inSelfClosingTag bool // the last token was a tag like <a/>, so the decoder will return its EndElement without reading input
+	attributeCounts  []int // for each open element, how many attributes it and its ancestors have
+	inSelfClosingTag bool  // the last token was a tag like <a/>, so the decoder will return its EndElement without reading input
 }
 
 var declaredEncoding = regexp.MustCompile(`^\s*<\?xml[^>]*\sencoding\s*=\s*["']([^"']*)`)
@@ -98,10 +103,22 @@ func (d *xmlDocument) next() (xml.Token, int, error) {
 	}
 
 	from := d.offset()
+	attributes := 0
+	if !d.inSelfClosingTag {
+		attributes = countAttributes(d.text[from:])
+	}
+	if d.depth > 0 {
+		attributes += d.attributeCounts[d.depth-1]
+	}
+	if attributes > maxAttributes {
+		return nil, from, fmt.Errorf("an element and its ancestors have more than %d attributes", maxAttributes)
+	}
+
 	token, err := d.decoder.Token()
 	d.inSelfClosingTag = false
 	switch token.(type) {
 	case xml.StartElement:
+		d.attributeCounts = append(d.attributeCounts[:d.depth], attributes)
 		d.depth++
 		d.inSelfClosingTag = bytes.HasSuffix(d.text[:d.offset()], []byte("/>"))
 	case xml.EndElement:
@@ -119,6 +136,27 @@ func (d *xmlDocument) next() (xml.Token, int, error) {
 	}
 
 	return token, from, err
+}
+
+// countAttributes returns the number of attributes in the start tag with which text begins, or 0 if it begins with anything else.
+func countAttributes(text []byte) (n int) {
+	if len(text) < 2 || text[0] != '<' || text[1] == '!' || text[1] == '?' {
+		return 0
+	}
+
+	var quote byte // opened the current value; 0 between values
+	for _, c := range text {
+		switch {
+		case quote == 0 && c == '>':
+			return n
+		case quote == 0 && (c == '"' || c == '\''):
+			quote = c
+			n++
+		case c == quote:
+			quote = 0
+		}
+	}
+	return n
 }
 
 // An xmlElement is an XML element with the offsets in xmlDocument.text of its start tag, content and end. The end is 0 until it is read.
