@@ -16,6 +16,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/metrics"
 	"vault-plugin-secrets-oracle-financials/agent/proxy"
 	"vault-plugin-secrets-oracle-financials/agent/vaultauth"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // firstReadTime is the default timeout for a proxy's login and the first read of its credential. That read detects a wrong configuration at
@@ -222,10 +223,8 @@ func untilReady(ctx context.Context, server *proxy.Server, mayPass func(error) b
 		}
 
 		last = err
-		select {
-		case <-ctx.Done():
+		if !clock.Sleep(ctx, time.Second) {
 			return last
-		case <-time.After(time.Second):
 		}
 	}
 }

@@ -69,6 +69,7 @@ func (f vaultError) Error() string { return f.text }
 func (f vaultError) Unwrap() error { return f.cause }
 
 // isDenial reports whether Vault itself denied a request. The engine answers 403 too, for an integration or signer that is disabled.
+// Vault passes no error code with a 403, so only the engine's phrase "disabled=false" tells the two apart.
 func isDenial(answer *api.ResponseError) bool {
 	return answer.StatusCode == http.StatusForbidden && !strings.Contains(vaultauth.ErrorResponseText(answer), "disabled=false")
 }
