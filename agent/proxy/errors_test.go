@@ -102,6 +102,8 @@ func TestInvalidRequestsDoNotReachThePod(t *testing.T) {
 				get("/analytics/saw.dll?Go&NQUser=a&NQPassword=Stale"), post("/xmlpserver/login.jsp", "id=a&passwd=Stale"),
 				post(erp, cut(envelope(security("Stale"), "")), xml),
 				post(erp, envelope("", "<a"+strings.Repeat(` b=">"`, 6000)+"><a"+strings.Repeat(` b='"'`, 6000)+"/></a>"), xml),
+				post(erp, envelope(strings.Repeat(security("Stale"), 2000), ""), xml),
+				post(publisher, envelope("", "<run>"+strings.Repeat("<sessionID>1</sessionID>", 2000)+"</run>"), xml),
 				post(erp, cut(gzipped(envelope("", "x"))), xml, gzip),
 				post(erp, cut(gzipped(envelope("", strings.Repeat("x", 1<<20)))), xml, gzip),
 				post(erp, cut(gzipped(envelope("", noise(1<<20)))), xml, gzip),

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/xml"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"slices"
@@ -18,7 +19,13 @@ import (
 // ErrNeedMoreData means that a login may lie beyond the bytes that were inspected.
 var ErrNeedMoreData = errors.New("the login may lie beyond the beginning of the message")
 
-var errNotSOAP = errors.New("the root element is not an envelope")
+// maxLogins is how many logins and session IDs a message may have together. Each takes more memory than its text.
+const maxLogins = 1000
+
+var (
+	errNotSOAP       = errors.New("the root element is not an envelope")
+	errTooManyLogins = fmt.Errorf("it has more than %d logins and session IDs", maxLogins)
+)
 
 // A Login is a user name and a password.
 type Login struct {
@@ -203,6 +210,8 @@ func (in *soapInspector) inspectHeader(e *xmlElement) error {
 
 	err := in.doc.children(e, func(child *xmlElement) error {
 		switch name := child.Name.Local; {
+		case len(in.Logins)+len(in.Sessions) > maxLogins:
+			return errTooManyLogins
 		case name == "UsernameToken", isSecurity && name == "Assertion":
 			return in.inspectSecurityToken(child)
 		case isSecurity && name == "EncryptedData":
@@ -342,6 +351,10 @@ func (in *soapInspector) readParameters(
 ) (found map[loginField][]*xmlElement, fallbackUser *xmlElement, err error) {
 	found = map[loginField][]*xmlElement{}
 	err = in.doc.children(e, func(child *xmlElement) error {
+		if len(in.Logins)+len(in.Sessions)+len(found[usernameField])+len(found[passwordField]) > maxLogins {
+			return errTooManyLogins
+		}
+
 		name := strings.ToLower(child.Name.Local)
 		if name == "username" {
 			fallbackUser = child
