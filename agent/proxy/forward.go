@@ -112,9 +112,9 @@ func (x *exchange) prepareEarlyResponse(response *http.Response) (wait func()) {
 
 	// At a status of 300 or more, a program may stop its upload and wait for the end of the response. Give the response a Content-Length to
 	// mark that end, because net/http sends the last chunk only after the proxy has stopped waiting for the upload.
-	text, err := peek(response, faultBuffer)
+	text, err := peek(response, shortBody)
 	unknown := response.ContentLength < 0 && response.Request.Method != http.MethodHead
-	if unknown && err == nil && len(text) <= faultBuffer && len(response.Trailer) == 0 {
+	if unknown && err == nil && len(text) <= shortBody && len(response.Trailer) == 0 {
 		response.ContentLength = int64(len(text))
 		response.Header.Set("Content-Length", strconv.Itoa(len(text)))
 	}

@@ -9,7 +9,8 @@ import (
 const (
 	// smallBody is how much of a request body is read without a reservation, so that most requests never wait for memory.
 	smallBody = 4 << 10
-	// shortBody is the size up to which a body of unknown length is taken for a short one.
+	// shortBody is the size up to which a body of unknown length is taken for a short one. It is also how much of a response is searched
+	// for the password or a session ID.
 	shortBody = 64 << 10
 	// normalBuffer is how much of a request body is searched for a login, unless the login may come later.
 	normalBuffer = 256 << 10

@@ -160,6 +160,14 @@ type closerFunc func() error
 
 func (f closerFunc) Close() error { return f() }
 
+// peekText returns the decompressed beginning of the body without consuming it. After an error, it returns the part that it could read.
+func peekText(response *http.Response) []byte {
+	coding, _ := message.CodingOf(response.Header)
+	raw, _ := peek(response, shortBody)
+	text, _ := decode(coding, raw, shortBody)
+	return text
+}
+
 // peek returns the body, or its first limit+1 bytes, without consuming it. A read error is returned to the next reader too.
 func peek(response *http.Response, limit int) ([]byte, error) {
 	return peekInto(make([]byte, 0, min(response.ContentLength, int64(limit))+bytes.MinRead), response, limit)

@@ -18,7 +18,6 @@ import (
 // A Server is a Proxy with its listener.
 type Server struct {
 	*Proxy
-	config   config.Proxy
 	listener net.Listener
 }
 
@@ -33,7 +32,7 @@ func Open(ctx context.Context, c config.Proxy, vault client.Vault, log hclog.Log
 		return nil, err
 	}
 
-	s := &Server{config: c}
+	s := &Server{}
 	if s.listener, err = web.Listen(ctx, c.Listen, c.WebConfigFile); err != nil {
 		return nil, err
 	}
@@ -79,7 +78,7 @@ func (s *Server) CheckVaultAccess(ctx context.Context) error {
 	}
 
 	if err != nil {
-		return fmt.Errorf("start the proxy of %s: %w", s.config.Integration, err)
+		return fmt.Errorf("start the proxy of %s: %w", s.options.Config.Integration, err)
 	}
 
 	s.log.Info("the proxy is listening", "address", s.listener.Addr().String(),
@@ -89,7 +88,7 @@ func (s *Server) CheckVaultAccess(ctx context.Context) error {
 
 // Run serves requests until ctx ends.
 func (s *Server) Run(ctx context.Context) error {
-	return web.ServeStreams(ctx, lingeringListener{s.listener}, s.config.WebConfigFile, s.Proxy, s.loginCache != nil, s.options.Log)
+	return web.ServeStreams(ctx, lingeringListener{s.listener}, s.options.Config.WebConfigFile, s.Proxy, s.loginCache != nil, s.options.Log)
 }
 
 // whoCanConnectText describes who can use the proxy to act as the integration user.
@@ -104,11 +103,11 @@ func (s *Server) whoCanConnectText() string {
 	}
 
 	if s.loginCache != nil {
-		who += ", with the user name and password from connector/" + s.config.Integration
+		who += ", with the user name and password from connector/" + s.options.Config.Integration
 	}
 
 	switch {
-	case s.config.WebConfigFile == "":
+	case s.options.Config.WebConfigFile == "":
 	case s.loginCache != nil:
 		who += " or of a user in the web config file, if that file allows the connection"
 	default:

@@ -21,8 +21,6 @@ const (
 	maxSessions = 10_000
 	// maxSessionIDs is how many IDs one session can have, in the answer's body and in cookies.
 	maxSessionIDs = 4
-	// loginAnswerBuffer is how many bytes of the answer to a login operation are searched for the session ID.
-	loginAnswerBuffer = 64 << 10
 )
 
 // findSession returns the known session to which the request belongs, or nil. If a SOAP message has session IDs, they must all name the
@@ -107,10 +105,7 @@ func (x *exchange) trackSession(response *http.Response) {
 	case x.omitsCredential: // only a request with the credential can open a session
 		return
 	case soap != nil && soap.OpensSession:
-		coding, _ := message.CodingOf(response.Header)
-		raw, _ := peek(response, loginAnswerBuffer)
-		text, _ := decode(coding, raw, loginAnswerBuffer) // after an error, use the part that was decompressed
-		id, found := message.OpenedSession(response.Header.Get("Content-Type"), text)
+		id, found := message.OpenedSession(response.Header.Get("Content-Type"), peekText(response))
 		if !found {
 			return
 		}

@@ -20,9 +20,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// faultBuffer is how many bytes of a SOAP response are searched for the password.
-const faultBuffer = 64 << 10
-
 // errBroken stops http.Transport from repeating a request after a reused connection broke.
 var errBroken = errors.New("the server closed it")
 
@@ -80,10 +77,7 @@ func (t bodyAddingTransport) RoundTrip(r *http.Request) (*http.Response, error) 
 		return nil, err
 	}
 	if soap := x.body.soap; soap != nil && soap.BodyLogin && password != "" && (soap.NeedsPassword || response.StatusCode >= http.StatusBadRequest) {
-		coding, _ := message.CodingOf(response.Header)
-		raw, _ := peek(response, faultBuffer)
-		text, _ := decode(coding, raw, faultBuffer) // after an error, use the part that was decompressed
-		x.responseHasPassword = strings.Contains(html.UnescapeString(string(text)), password)
+		x.responseHasPassword = strings.Contains(html.UnescapeString(string(peekText(response))), password)
 	}
 
 	return response, nil
