@@ -186,7 +186,9 @@ func TestCompliance(t *testing.T) {
 				`"password_set_time":"2026-07-01T00:00:00Z","password_set_source":"assumed"}`,
 			want: AgeAssumed,
 		},
-		"stated age was wrong":                            {events: []Event{created, event("change", 160, 150, "directory"), backdated}, to: 155, want: PasswordTooOld},
+		"stated age was wrong": {
+			events: []Event{created, event("change", 160, 150, "directory"), backdated}, to: 155, want: PasswordTooOld,
+		},
 		"early events, in time":                           {events: early(inTime...), want: WithinPolicy},
 		"early events, late":                              {events: early(late...), want: PasswordTooOld},
 		"early events, replaced before its age was known": {events: early(created, replaced), want: AgeAssumed},

@@ -153,6 +153,18 @@ func TestEveryCommandRefusesOlderEngine(t *testing.T) {
 	walk(rootCommand(&settings{}))
 }
 
+func TestUnreadableIntegrationIsNoOlderEngine(t *testing.T) {
+	t.Parallel()
+	m := newWatchedMount(t)
+	m.Corrupt(m.OnlyKey("integration/"))
+
+	for _, line := range []string{"status gl", "check gl", "set gl owner=x"} {
+		if stderr, code := m.run(t, nil, line); code != output.ExitCritical {
+			t.Errorf("%s: got exit code %d and %q, want 2", line, code, stderr)
+		}
+	}
+}
+
 func TestCommandForExactNameDoesNotGrowWithMount(t *testing.T) {
 	t.Parallel()
 	lines := []string{
