@@ -7,19 +7,34 @@
 //
 // These are the project's own terms, in all packages. Each has its meaning, its declaration and, where there is one, Vault's equivalent.
 //
-// Entries and users:
+// A write and a check need only these fifteen, which docs/contributors/design/README.md shows for one user:
 //
 //	integration      one Oracle user on one pod, as an application uses it                     Integration
 //	                 in Vault: a static role
 //	account, user    a user name on a pod, whichever entry uses it                             ID
+//	entry            a stored integration, directory, signer or policy                         store.Reference
+//	policy           the schedule and the limits that integrations share                       Policy
+//	                 in Vault: a static role's rotation fields; an ACL is a "Vault policy"
+//	directory        a service that looks up a pod's users and sets their passwords            Directory
+//	                 in Vault: a database connection, config/NAME
+//	verification     a login that tests a password, and its result                             Verification
+//	                 in Vault: what verify_connection asks of a write
+//	survey           the requests of one login, which read a row of each module                oracle.Client.Survey
+//	record           the results of an integration's checks                                    Record
+//	ledger           an account's logins that Oracle may count towards a lock                  lockout.Ledger
+//	charge           one login in the ledger: pending, refused or unanswered                   lockout.Charge
+//	guard            the rules that decide whether a login may be sent                         lockout.Allow
+//	refusal          a 401 for the stored password; the manual says that Oracle "rejects" it   Snapshot.Refusal
+//	hold             the time after a refusal in which the engine does not log in              lockout.HoldOf
+//	snapshot         all inputs of a decision about an integration                             Snapshot
+//	                 in Vault: unrelated to a snapshot of raft
+//	verdict          the state of an integration, with its reason and severity                 Judge
+//
+// Entries and users:
+//
 //	pair             an integration with a second account, the standby                         Snapshot.Standby
 //	                 in Vault: a standby is a node; here that is a "standby node"
 //	side             one account of a pair: the current one or the standby                     Side
-//	directory        a service that looks up a pod's users and sets their passwords            Directory
-//	                 in Vault: a database connection, config/NAME
-//	policy           the schedule and the limits that integrations share                       Policy
-//	                 in Vault: a static role's rotation fields; an ACL is a "Vault policy"
-//	entry            a stored integration, directory, signer or policy                         store.Reference
 //	owner            the team that answers for an integration; a PasswordOwner is an entry     store.IntegrationEntry.Owner
 //	reader           a Vault identity that read the password, and may report failed logins     store.PasswordReader
 //	                 in Vault: an entity
@@ -33,16 +48,11 @@
 //
 // Logins and lockout:
 //
-//	ledger           an account's logins that Oracle may count towards a lock                  lockout.Ledger
-//	charge           one login in the ledger: pending, refused or unanswered                   lockout.Charge
 //	count            a user's charges, plus the failed logins that readers report              lockout.Ledger.FailedLogins
 //	spare attempt    the fourth failed login, which is kept for the person who repairs         lockout.Ledger.AtSpareAttempt
-//	guard            the rules that decide whether a login may be sent                         lockout.Allow
 //	denial           the guard's reason not to send a login                                    lockout.Denial
 //	initiator        who wants a login, such as the engine or an operator                      lockout.Initiator
 //	budget           the charges that the engine, or operators, may cause                      lockout.Limits
-//	refusal          a 401 for the stored password; the manual says that Oracle "rejects" it   Snapshot.Refusal
-//	hold             the time after a refusal in which the engine does not log in              lockout.HoldOf
 //	release          an operator's request to log in despite a hold                            rotation.TriggerRelease
 //	ping             a request without a password, to see whether a pod answers                lockout.Decision.PingFirst
 //	lookup           a question to a directory about one user                                  oracle.LookupResult
@@ -58,15 +68,8 @@
 //	slot             the time of a scheduled check, before holds and pauses move it            Snapshot.NextCheckSlot
 //	permit           the right of one job to send requests to Oracle                           sweep.Permit
 //	pause            a time without scheduled checks, set by an operator                       Integration.PausedUntil
-//	verification     a login that tests a password, and its result                             Verification
-//	                 in Vault: what verify_connection asks of a write
-//	survey           the requests of one login, which read a row of each module                oracle.Client.Survey
 //	probe            a REST resource that shows whether a user can read a module               oracle.ModuleProbes
 //	finding          the result of a survey for one module                                     oracle.Finding
-//	record           the results of an integration's checks                                    Record
-//	snapshot         all inputs of a decision about an integration                             Snapshot
-//	                 in Vault: unrelated to a snapshot of raft
-//	verdict          the state of an integration, with its reason and severity                 Judge
 //	reason           the machine-readable cause of a state                                     Reason
 //	severity         how urgent a reason is: critical, warning, unknown or ok                  Severity
 //	advice           a message, the command that repairs the state, and warnings               wording.Advice

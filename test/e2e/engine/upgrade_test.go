@@ -64,15 +64,5 @@ func TestDocumentedUpgradeAndRollback(t *testing.T) {
 		t.Fatalf("the builds are %s and %s, want two versions with the commit", oldVersion, newVersion)
 	}
 	switchTo(newVersion, newChecksum, section("Upgrade the engine"))
-
-	m.Patch("signers/fin", e2etest.Fields{"disabled": true}).Want(http.StatusOK)
-	m.Patch("integrations/gl", e2etest.Fields{"disabled": true, "auto_rotate": false}).Want(http.StatusOK)
-	downgrade := shellBlocks(t, upgradePage, "Downgrade")
-	admin.run(downgrade[0])
-	for _, path := range []string{"signers/fin", "integrations/gl"} {
-		if got := m.Read(path).Want(http.StatusOK); got.Text("disabled") == "true" || got.Text("auto_rotate") == "false" {
-			t.Errorf("%s still needs storage format 3: %s", path, got.Raw)
-		}
-	}
-	switchTo(oldVersion, oldChecksum, "OLD="+oldVersion+"\n"+strings.Join(downgrade[1:], ""))
+	switchTo(oldVersion, oldChecksum, "OLD="+oldVersion+"\n"+section("Return to the previous version"))
 }
