@@ -10,7 +10,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
-	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
@@ -43,7 +42,7 @@ const (
 func (b *backend) awaitRotationOutcome(ctx context.Context, name string, entry store.IntegrationEntry) (_ store.IntegrationEntry, err error) {
 	end := clock.Earlier(entry.Rotation.Progress.Began, clock.Now()).Add(outcomeWait)
 	for err == nil && entry.PasswordUnknown() {
-		if !clock.Now().Before(end) || !jobs.Sleep(ctx, outcomePoll) {
+		if !clock.Now().Before(end) || !clock.Sleep(ctx, outcomePoll) {
 			return entry, usererror.New(usererror.TryAgain,
 				"it is not known yet whether Oracle has set a rotation's new password: read again in a minute, and do not send the old password meanwhile")
 		}

@@ -32,7 +32,7 @@ func (b *backend) directoryWrite(ctx context.Context, req request) (*logical.Res
 
 // undatedSecretWarnings returns a warning if a limit applies to a directory's client secret, but nobody has stated its date.
 func undatedSecretWarnings(cache *store.Cache, name string, entry store.DirectoryEntry) []string {
-	if entry.ClientSecretAge().Source != store.SetAssumed || cache.DirectoryPolicy(entry).ClientSecretMaxAge == 0 {
+	if entry.SecretAge.Source != store.SetAssumed || cache.DirectoryPolicy(entry).ClientSecretMaxAge == 0 {
 		return nil
 	}
 	return []string{"the client secret's age is counted from when it was stored, because no date was given, and the audit needs that date: " +

@@ -59,7 +59,7 @@ func directorySchema() map[string]*framework.FieldSchema {
 
 		"password_expiry_time": {Type: framework.TypeTime, Description: "Read only: when its own password expires by its age."},
 		"next_rotation_time":   {Type: framework.TypeTime, Description: "Read only: time of its next scheduled rotation."},
-		"ca_cert":              textField("PEM certificates to trust for this directory in addition to the system's."),
+		"ca_cert":              textField("PEM certificates to trust for this directory in addition to the system's. At most 64 KiB."),
 		"timeout":              {Type: framework.TypeDurationSecond, Description: "Time limit for one request, 1s to 1m (default 30s)."},
 		"secret_set":           {Type: framework.TypeBool, Description: "Read only: true if a password or client secret is stored."},
 		"state":                textField("Read only: state of the directory: ok, held, rejected, forbidden, unreachable or unchecked."),

@@ -20,7 +20,7 @@ func moveFields() map[string]*framework.FieldSchema {
 	return map[string]*framework.FieldSchema{
 		"server_url":     {Type: framework.TypeString, Description: "Stored URL of the pod. Required."},
 		"new_server_url": {Type: framework.TypeString, Description: "New URL (default: the same)."},
-		"new_ca_cert":    {Type: framework.TypeString, Description: "New ca_cert, or empty for none. If omitted, each entry keeps its own."},
+		"new_ca_cert":    {Type: framework.TypeString, Description: "New ca_cert of at most 64 KiB, or empty for none. If omitted, each entry keeps its own."},
 	}
 }
 

@@ -47,10 +47,6 @@ func rootsWith(text string) (*x509.CertPool, error) {
 
 	certificates := certificatesIn(text)
 	if len(certificates) == 0 {
-		if strings.ContainsRune(text, unicode.ReplacementChar) {
-			return nil, errors.New("ca_cert must contain at least one PEM certificate (-----BEGIN CERTIFICATE-----), " +
-				"but this is a binary file: convert it with openssl x509 -inform der")
-		}
 		return nil, errors.New("ca_cert must contain at least one PEM certificate (-----BEGIN CERTIFICATE-----): " +
 			"to send a file, write ca_cert=@FILE")
 	}

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"vault-plugin-secrets-oracle-financials/internal/prose"
 )
 
 const leftOut = "(not shown: it repeats a secret)"
@@ -56,7 +58,7 @@ func (h redactor) scrubbed(text string) string {
 
 // printable returns a text from the pod or the network on one line, without control characters and secrets.
 func (h redactor) printable(text string) string {
-	return h.scrubbed(strings.Join(strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || !unicode.IsPrint(r) }), " "))
+	return h.scrubbed(prose.Line(text, ' '))
 }
 
 // normalize removes the differences that a server may introduce: white space and letter case.

@@ -100,15 +100,6 @@ func ReadPEM(path string) ([]byte, error) {
 	return repairPEM(text), nil
 }
 
-// ToUTF8 returns the text of a file, or the file unchanged if it is not text, so that the caller's parser refuses it.
-func ToUTF8(raw []byte) []byte {
-	text, err := input.Decode(raw)
-	if err != nil {
-		return raw
-	}
-	return []byte(text)
-}
-
 var pemBoundary = regexp.MustCompile(`-----(BEGIN|END) [A-Z0-9 ]+-----`)
 
 // repairPEM puts each BEGIN and END marker on its own line. This repairs PEM files that were joined without a line break.

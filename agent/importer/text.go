@@ -15,19 +15,16 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/input"
 )
 
-// ReadText returns the text of a file of at most MaxBytes, such as a password or certificates. It never guesses an encoding, so guessed
-// is false.
-func ReadText(r io.Reader) (text string, guessed bool, err error) {
+// ReadText returns the text of a file of at most MaxBytes, such as a password or certificates.
+func ReadText(r io.Reader) (string, error) {
 	data, err := io.ReadAll(io.LimitReader(r, MaxBytes+1))
 	if err != nil {
-		return "", false, err
+		return "", err
 	}
 	if len(data) > MaxBytes {
-		return "", false, fmt.Errorf("it is larger than %d MiB", MaxBytes>>20)
+		return "", fmt.Errorf("it is larger than %d MiB", MaxBytes>>20)
 	}
-
-	text, err = input.Decode(data)
-	return text, false, err
+	return input.Decode(data)
 }
 
 // decodeCSV returns the text of a CSV file. The encoding is the value of --encoding, which a byte-order mark overrules.

@@ -112,9 +112,9 @@ func readFile(flag, name string) (string, error) {
 	}
 	defer file.Close() //nolint:errcheck // it was only read
 
-	text, guessed, err := importer.ReadText(file)
-	if err != nil || guessed {
-		return "", fmt.Errorf("%s does not name a text file in UTF-8 or UTF-16: save the text as UTF-8", flag)
+	text, err := importer.ReadText(file)
+	if err != nil {
+		return "", fmt.Errorf("the file in %s cannot be read (%w): name a text file in UTF-8", flag, err)
 	}
 	return text, nil
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/hashicorp/vault/api"
 	"github.com/hashicorp/vault/api/tokenhelper"
 
-	"vault-plugin-secrets-oracle-financials/agent/config"
+	"vault-plugin-secrets-oracle-financials/internal/input"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
@@ -122,9 +122,10 @@ func baoCLITokenSource() (*cliToken, error) {
 		Helper string `hcl:"token_helper"`
 	}
 
-	text, err := os.ReadFile(configFile) //nolint:gosec // the user names the file
+	raw, err := os.ReadFile(configFile) //nolint:gosec // the user names the file
 	unreadable := err != nil && !errors.Is(err, fs.ErrNotExist)
-	if unreadable || hcl.Unmarshal(config.ToUTF8(text), &settings) != nil {
+	text, err := input.Decode(raw)
+	if unreadable || err != nil || hcl.Decode(&settings, text) != nil {
 		return nil, fmt.Errorf("cannot read OpenBao's configuration %s: run bao token lookup to see the reason, or set BAO_TOKEN", configFile)
 	}
 	if settings.Helper == "" {

@@ -150,7 +150,7 @@ func importDefaults(args []string) (map[string]string, error) {
 	}
 	defer func() { _ = file.Close() }()
 
-	if values["ca_cert"], _, err = importer.ReadText(file); err != nil {
+	if values["ca_cert"], err = importer.ReadText(file); err != nil {
 		return nil, fmt.Errorf("read the file of ca_cert: %w: name a file of PEM certificates in UTF-8", err)
 	}
 	return values, nil

@@ -149,6 +149,3 @@ func AwaitSignal(ctx context.Context, from <-chan struct{}) bool {
 		return false
 	}
 }
-
-// Sleep is clock.Sleep.
-func Sleep(ctx context.Context, d time.Duration) bool { return clock.Sleep(ctx, d) }

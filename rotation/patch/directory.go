@@ -256,7 +256,7 @@ func (d *directoryDraft) applyClientSecretDate() error {
 		return nil
 	}
 
-	age := d.old.ClientSecretAge()
+	age := d.old.SecretAge
 	dateInput := account.PasswordDateInput{
 		AccountChanged: d.old.UserOrClientID != d.Entry.UserOrClientID,
 		Stored:         account.PasswordDate{SetAt: age.SetTime(), Source: age.Source},

@@ -13,9 +13,6 @@ import (
 // The client secret of a directory has an account.AuditAge, like that of an integration. It has no second date that a write could reset, so
 // the status and the audit count from the same time.
 
-// ClientSecretAge returns the age of an identity domain's client secret, or zero for a fusion directory.
-func (e DirectoryEntry) ClientSecretAge() account.AuditAge { return e.SecretAge }
-
 // SameClientSecret reports whether both entries hold the same secret of the same client, at whatever address.
 func (e DirectoryEntry) SameClientSecret(other DirectoryEntry) bool {
 	return e.Passwords().samePassword(new(other.Passwords()))

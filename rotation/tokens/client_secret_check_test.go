@@ -240,7 +240,7 @@ func TestReadersDoNotWaitBehindChecksOfSecrets(t *testing.T) {
 	})
 }
 
-// TestClientSecretOutageShowsInTime measures the table in docs/client-secret.md. Only make soak includes its last row.
+// TestClientSecretOutageShowsInTime measures the table in docs/contributors/benchmarks.md. Only make soak includes its last row.
 func TestClientSecretOutageShowsInTime(t *testing.T) {
 	t.Parallel()
 	type row struct {

@@ -128,7 +128,7 @@ func reasons(string) (string, error) {
 	bySeverities[string(account.SeverityCritical)] = []string{"all others"}
 
 	text := "## Reasons\n\n`reason` in `status/` explains the state. " +
-		"[The runbook's index](runbook/README.md#symptoms-and-alerts) has each reason with its meaning,\nstate and alert.\n\n" +
+		"[The runbook's index](runbook/README.md#symptoms-and-alerts) has each reason with its state and alert,\nand links to its explanation.\n\n" +
 		"| severity | reasons |\n|---|---|\n"
 
 	// The order is reversed, so that the row for all others is the last.
