@@ -56,19 +56,6 @@ func (r Rotator) ReplaceLeakedSecretsAction(ctx context.Context, mounts []estate
 	}
 }
 
-// ReplaceNeedsOthers reports whether ReplaceLeakedSecretsAction needs every integration of the mounts, and not only the selected ones that
-// named holds. It does if another integration could tie a further directory to one of their pods.
-func ReplaceNeedsOthers(named estate.Snapshot) bool {
-	for _, mount := range named.Mounts {
-		for _, s := range mount.Statuses {
-			if len(mount.DirectoriesOfPod(s.ServerURL)) < len(mount.Directories) {
-				return true
-			}
-		}
-	}
-	return false
-}
-
 // directorySecretWarnings returns, by the URL of each pod, a warning for each directory whose secret can reset that pod's passwords. No reader
 // of an integration receives such a secret, so it is no reason for the command to fail.
 func directorySecretWarnings(mount estate.Mount) map[string][]string {

@@ -83,10 +83,11 @@ func ServeStreams(
 	ctx context.Context, listener net.Listener, webConfigFile string, handler http.Handler, ownLogins bool, log hclog.Logger,
 ) error {
 	// ReadTimeout and WriteTimeout are unset, because they would cut off long uploads and reports. The handler sets a deadline for each
-	// read instead. MaxHeaderBytes keeps its default of 1 MiB, to allow long query filters. The settings below pass "OPTIONS *" to the
-	// handler, and shrink the buffer of each HTTP/2 upload from its default of 1 MiB.
+	// read instead. MaxHeaderBytes bounds what is read before the proxy applies its own, lower limit. The other settings pass "OPTIONS *"
+	// to the handler, and shrink the buffer of each HTTP/2 upload from its default of 1 MiB.
 	server := &http.Server{ //nolint:gosec // G112: serve limits the header's time
 		Handler:                      handler,
+		MaxHeaderBytes:               128 << 10,
 		DisableGeneralOptionsHandler: true,
 		HTTP2: &http.HTTP2Config{
 			MaxConcurrentStreams:          32,

@@ -34,7 +34,7 @@ selected pods, whatever its exit code. docs/runbook/incidents.md explains how to
 		Example: `  oracle-financials-agent replace gl-prod --before now
   oracle-financials-agent replace --owner treasury --before 2026-11-03T14:00Z --yes`,
 		Args: selectionArgs(&selection),
-		RunE: s.onSelection(&selection, fleet.ReplaceNeedsOthers, func(ctx context.Context, c *connection, t targets) ([]fleet.Result, error) {
+		RunE: s.onSelection(&selection, nil, func(ctx context.Context, c *connection, t targets) ([]fleet.Result, error) {
 			rotator, err := c.confirmRotations(ctx, t, before, "Replace all passwords of")
 			if err != nil {
 				return nil, err
