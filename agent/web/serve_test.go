@@ -208,6 +208,27 @@ func TestWebConfigRequiresTLSAndBasicAuth(t *testing.T) {
 	}
 }
 
+// The proxy refuses long headers too, but only after they have taken their memory.
+func TestProxysServerStopsReadingLongHeaders(t *testing.T) {
+	t.Parallel()
+	listener, err := web.Listen(t.Context(), "127.0.0.1:0", "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var serving sync.WaitGroup
+	t.Cleanup(serving.Wait)
+	serving.Go(func() {
+		_ = web.ServeStreams(t.Context(), listener, "", http.NotFoundHandler(), false, hclog.NewNullLogger())
+	})
+
+	for size, want := range map[int]int{64 << 10: http.StatusNotFound, 140 << 10: http.StatusRequestHeaderFieldsTooLarge} {
+		status, _, err := get(t, nil, "http://"+listener.Addr().String()+"/?q="+strings.Repeat("a", size), "", "")
+		if status != want {
+			t.Errorf("a URL of %d bytes: got %d, %v, want %d", size, status, err, want)
+		}
+	}
+}
+
 func TestShutdownFinishesRunningRequests(t *testing.T) {
 	t.Parallel()
 	received, proceed := make(chan struct{}), make(chan struct{})
