@@ -220,7 +220,7 @@ func (e *Engine) saveReportedState(ctx context.Context, name string, now time.Ti
 // sweepRotation starts a scheduled rotation or continues an unfinished one.
 func (e *Engine) sweepRotation(ctx context.Context, name string, permit sweep.Permit) (sweep.Result, error) {
 	if permit.Take(ctx) != nil {
-		return skipped(string(lockout.DenyInFlight)), nil //nolint:nilerr // the rotation stays due
+		return skipped(string(lockout.DenyInFlight)), nil // the rotation stays due
 	}
 
 	ctx, cancel := e.jobs.RotationContext(ctx)

@@ -49,7 +49,8 @@ func ReadAllPages(since string, readPage func(since, after string) (estate.Repor
 		if last <= after {
 			return nil, &Fault{
 				Kind: Broken,
-				Text: fmt.Sprintf("a page of the report ends with %q, which is not after %q where it began: report this as an error in the engine", last, after),
+				Text: fmt.Sprintf("a page of the report ends with %q, which is not after %q where it began: "+
+					"report this as an error in the engine", last, after),
 			}
 		}
 		after = last

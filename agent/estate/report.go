@@ -12,7 +12,7 @@ import (
 type ReportPage struct {
 	Generated                time.Time                  `json:"generated_time"`
 	Revision                 string                     `json:"revision"` // identifies this state; pass the first page's as "since" to get later changes
-	Full                     bool                       `json:"full"`     // the full state, not a list of changes; can be true even if only changes were requested
+	Full                     bool                       `json:"full"`     // the full state, not a list of changes, even if only those were requested
 	Counts                   map[account.State]int      `json:"counts"`
 	IntegrationCountByAccess map[account.AccessKind]int `json:"access"`
 	PasswordLoginDeadline    *time.Time                 `json:"password_end_time"` // nil if none is set

@@ -193,7 +193,9 @@ func TestCompliance(t *testing.T) {
 		"early events, late":                              {events: early(late...), want: PasswordTooOld},
 		"early events, replaced before its age was known": {events: early(created, replaced), want: AgeAssumed},
 		"early events, failed rotation":                   {events: early(created, failed), schedule: monthly, want: RotationOverdue},
-		"early events, retired and not invalidated":       {events: early(event("change", 80, 0, "password")), status: `,"access":"token"`, want: NotInvalidated},
+		"early events, retired and not invalidated": {
+			events: early(event("change", 80, 0, "password")), status: `,"access":"token"`, want: NotInvalidated,
+		},
 		"early events, new date for the same password": {
 			events: early(event("create", 50, 0), event("change", 130, 50, "password_set_time"), rotated(150, 130)), from: 140,
 			want: PasswordTooOld,

@@ -271,8 +271,8 @@ func (s *sheet) reportUserlessRow(source *ParsedSource, row csvRow) {
 // row wider than the header, it returns the width of the shortest row.
 func (s *sheet) expectedCellCount() int {
 	width := maxColumns
-	for row := range rowsOf(s.text, s.separator) {
-		if row.number > s.headerRow && len(row.cells) >= len(s.header) && slices.ContainsFunc(row.cells, hasText) {
+	for row, err := range rowsOf(s.text, s.separator) {
+		if err == nil && row.number > s.headerRow && len(row.cells) >= len(s.header) && slices.ContainsFunc(row.cells, hasText) {
 			width = min(width, len(row.cells))
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/prose"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -90,9 +91,4 @@ func rotationSummaryOf(r statusWithMount, now time.Time) rotationSummary {
 }
 
 // clip shortens free text, such as a description, for the index page. The integration's page shows the full text.
-func clip(text string) string {
-	if short := firstRunes(text, 60); short != text {
-		return short + "…"
-	}
-	return text
-}
+func clip(text string) string { return prose.Shorten(text, 61) }

@@ -67,7 +67,7 @@ func (q query) filter(all []statusWithMount, now time.Time) []statusWithMount {
 
 	var kept []statusWithMount
 	for _, r := range all {
-		if q.matches(r, now) && s.findsIntegration(r, now) {
+		if q.matches(r) && s.findsIntegration(r, now) {
 			kept = append(kept, r)
 		}
 	}
@@ -88,7 +88,7 @@ func selectStatusListPage(all []statusWithMount, q query, now time.Time) statusL
 }
 
 // matches reports whether r passes the filters of the menus.
-func (q query) matches(r statusWithMount, now time.Time) bool {
+func (q query) matches(r statusWithMount) bool {
 	switch {
 	case q.State != "" && string(r.State) != q.State:
 		return false

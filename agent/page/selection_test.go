@@ -194,7 +194,7 @@ func TestEachMatchIsOnExactlyOnePage(t *testing.T) {
 
 		for _, r := range all {
 			wanted := 0
-			if q.matches(r, now) {
+			if q.matches(r) {
 				wanted = 1
 			}
 			if seen[r.Name] != wanted {

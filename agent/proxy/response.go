@@ -65,7 +65,7 @@ func (x *exchange) replaceXMLLinks(response *http.Response, links message.LinkRe
 		text, err = decode(coding, text, largeBuffer)
 	}
 	if err != nil {
-		return nil //nolint:nilerr // the program gets the same damaged response as without the proxy
+		return nil // the program gets the same damaged response as without the proxy
 	}
 	if len(text) > largeBuffer {
 		return errDescriptionTooLarge
