@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// The overview follows a write, a check and a login function by function, so a renamed function must be renamed there too.
+// The overview follows a write, a check and a login function by function, so a renamed function or type must be renamed there too.
 func TestOverviewNamesExistingFunctions(t *testing.T) {
 	t.Parallel()
 	declared := declarations(t)
@@ -22,8 +22,8 @@ func TestOverviewNamesExistingFunctions(t *testing.T) {
 		t.Fatalf("the overview names %d functions, want at least 30", len(named))
 	}
 	for _, found := range named {
-		if declared[found[1]] != token.FUNC {
-			t.Errorf("the overview names %s, which is no function", found[1])
+		if kind := declared[found[1]]; kind != token.FUNC && kind != token.TYPE {
+			t.Errorf("the overview names %s, which is no function or type", found[1])
 		}
 	}
 }
