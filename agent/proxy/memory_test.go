@@ -63,19 +63,40 @@ func TestResponseWaitsForMemoryAndIsNotLost(t *testing.T) {
 	run(t, config.Proxy{}, func(t *testing.T, f *fixture) {
 		f.handle = serveFeeds(8_000_000)
 
-		// These programs fill the budget, because they do not read their feeds for an hour.
+		// These programs fill the budget, because they do not read their feeds. The proxy gives up on them after 30 seconds.
 		for range 6 {
 			conn := f.dial()
+			defer conn.Close()
 			_, _ = io.WriteString(conn, get("/feed"))
-			time.AfterFunc(time.Hour, func() { conn.Close() })
 			synctest.Wait()
 		}
 		f.within(0, 200, post(rest, noise(256<<10)))
 
 		began := time.Now()
 		f.wantFeed(time.Hour, 8_000_000)
-		if waited := time.Since(began); waited != time.Hour {
-			t.Errorf("the feed waited %s for memory, want an hour", waited)
+		if waited := time.Since(began); waited != 30*time.Second {
+			t.Errorf("the feed waited %s for memory, want 30s", waited)
+		}
+	})
+}
+
+func TestSlowReaderGetsWholeFeed(t *testing.T) {
+	t.Parallel()
+	run(t, config.Proxy{}, func(t *testing.T, f *fixture) {
+		const size = 8_000_000
+		f.handle = serveFeeds(size)
+		conn := f.dial()
+		defer conn.Close()
+
+		_, _ = io.WriteString(conn, get("/feed", "Connection: close"))
+		var total int64
+		for n := int64(1); n > 0; total += n {
+			time.Sleep(20 * time.Second)
+			n, _ = io.CopyN(io.Discard, conn, 1<<20)
+		}
+
+		if total < size {
+			t.Errorf("got %d bytes, want more than %d", total, size)
 		}
 	})
 }

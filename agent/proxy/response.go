@@ -8,10 +8,12 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
+	"time"
 
 	"golang.org/x/net/http/httpguts"
 
 	"vault-plugin-secrets-oracle-financials/agent/proxy/message"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 type readCloser struct {
@@ -51,6 +53,7 @@ func (x *exchange) replaceXMLLinks(response *http.Response, links message.LinkRe
 		if err := x.responseMemory.grow(x.request.Context(), size, responseCeiling); err != nil {
 			return err
 		}
+		defer x.abortIfUnread(response)
 		text, err = peekInto(make([]byte, 0, size+bytes.MinRead+1), response, largeBuffer)
 	}
 
@@ -83,6 +86,21 @@ func (x *exchange) replaceXMLLinks(response *http.Response, links message.LinkRe
 	err = replaceBody(response, coding, edited.Bytes())
 	x.responseMemory.shrink(int(response.ContentLength))
 	return err
+}
+
+// abortIfUnread ends the response if the program stops reading it for stallLimit, because other requests may wait for its memory.
+func (x *exchange) abortIfUnread(response *http.Response) {
+	body := response.Body
+	response.Body = readCloser{readerFunc(func(p []byte) (int, error) {
+		n, err := body.Read(p)
+
+		var deadline time.Time // none after the end of the body
+		if n > 0 {
+			deadline = clock.Monotonic().Add(stallLimit)
+		}
+		_ = x.body.upload.controller.SetWriteDeadline(deadline) // fails only if the connection is closed
+		return n, err
+	}), body}
 }
 
 // replaceJSONLinks edits a short JSON body in memory, and any other while it is streamed.

@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	// stallLimit is how long the proxy waits for the next bytes of a request body.
+	// stallLimit is how long the proxy waits for the next bytes of a request body, and for a program to read a buffered response.
 	stallLimit = 30 * time.Second
 	// streamStallLimit replaces stallLimit for an HTTP/2 upload that has been answered. A program that stops such an upload waits for
 	// the end of the stream, which net/http sends only when the handler returns.
