@@ -117,7 +117,10 @@ func (s *refusalStore) write(refused refusals) error {
 	if err := os.MkdirAll(filepath.Dir(s.file), 0o700); err != nil {
 		return err
 	}
-	return atomic.WriteFile(s.file, bytes.NewReader(raw))
+	if err := atomic.WriteFile(s.file, bytes.NewReader(raw)); err != nil {
+		return err
+	}
+	return os.Chmod(s.file, 0o600) // WriteFile keeps the old file's mode
 }
 
 // PersistRefusedLoginsIn makes the session record refused logins in dir, so that their count survives a restart. It affects only AppRole,

@@ -108,6 +108,26 @@ func TestRestartsDoNotLockRole(t *testing.T) {
 	})
 }
 
+func TestFileOfRefusalsBecomesPrivateAgain(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		dir := t.TempDir()
+		session, _ := newSession(t, newFakeVault(), approle(t, "outdated"))
+		session.PersistRefusedLoginsIn(dir)
+		_ = session.Login(t.Context())
+		kept, _ := filepath.Glob(filepath.Join(dir, "*"))
+		if len(kept) != 1 || os.Chmod(kept[0], 0o644) != nil {
+			t.Fatalf("got the files %v, want one whose mode can be changed", kept)
+		}
+
+		time.Sleep(2 * time.Hour)
+		_ = session.Login(t.Context())
+
+		if info, err := os.Stat(kept[0]); err != nil || info.Mode().Perm() != 0o600 {
+			t.Errorf("got %v, %v, want the mode 0600", info, err)
+		}
+	})
+}
+
 func TestUnwritableStateDirDoesNotBlockLogins(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		v := newFakeVault()

@@ -13,7 +13,7 @@ import (
 // For the audit, a password is at least as old as the time for which Vault has held it. No write resets that time, even if it states a new
 // date, changes the address, exchanges the accounts of a pair, or deletes the integration and creates it again.
 //
-// So each stored password has an account.AuditAge, which only assignPasswordAges sets. The age follows the password, which is
+// So each stored password has an account.AuditAge, which assignPasswordAges sets. The age follows the password, which is
 // recognised by its text and its user name. On each write of an integration, assignPasswordAges looks for every password in these
 // places, and takes the first age that it finds:
 //

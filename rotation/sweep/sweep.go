@@ -41,7 +41,7 @@ type Result struct {
 	State    account.State
 	Reason   string // the reason for State, or why the job was skipped
 	DueSince time.Time
-	Failed   bool // a rotation failed, or the job could not load its input or store its result
+	Failed   bool // a rotation failed, or the job ended with an error
 }
 
 // A Sweeper runs jobs when they are due. Each host has its own queue and a limited share of the workers, so a slow pod does not
