@@ -106,6 +106,11 @@ func (c Config) fileProblem(key, path string) string {
 		if err := web.Validate(path); err != nil {
 			return "is not a valid web configuration for Prometheus exporters: " + redactedErrorText(err)
 		}
+	case "vault.auth.client_cert": // checked with its key
+	default: // all other files hold a secret
+		if _, err := ReadSecret(path); err != nil {
+			return fmt.Sprintf("is larger than the %d KiB that a secret may have: name the right file", maxSecretFile>>10)
+		}
 	}
 
 	return ""

@@ -187,6 +187,21 @@ func TestValidateChecksEveryFile(t *testing.T) {
 	}
 }
 
+func TestValidateRefusesSecretPastItsLimit(t *testing.T) {
+	t.Parallel()
+	c := config.Defaults()
+	c.Vault.Auth = config.Auth{Method: config.MethodTokenFile, TokenFile: filepath.Join(t.TempDir(), "token")}
+
+	for size, wantValid := range map[int]bool{64 << 10: true, 64<<10 + 1: false} {
+		if err := os.WriteFile(c.Vault.Auth.TokenFile, []byte(strings.Repeat("a", size)), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if err := c.ValidateValuesAndFiles(); (err == nil) != wantValid {
+			t.Errorf("%d bytes: got %v, want valid = %t", size, err, wantValid)
+		}
+	}
+}
+
 func TestValidateDoesNotOpenSpecialFiles(t *testing.T) {
 	t.Parallel()
 	socket := filepath.Join(testenv.SocketDir(t), "s")
