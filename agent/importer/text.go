@@ -39,7 +39,8 @@ func decodeCSV(data []byte, encoding string) (string, error) {
 	asUnicode, unicodeErr := input.Decode(data)
 	if encoding == "" {
 		if unicodeErr != nil {
-			return "", fmt.Errorf(`%w: save the file as "CSV UTF-8", or name its encoding, as in --encoding windows-1252`, unicodeErr)
+			return "", fmt.Errorf(`%w: save the file as "CSV UTF-8", or name its encoding, as in --encoding windows-1252 `+
+				"for Western Europe and windows-1250 for Central Europe", unicodeErr)
 		}
 		return asUnicode, nil
 	}
