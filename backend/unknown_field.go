@@ -58,6 +58,9 @@ func checkFieldNames(path *framework.Path, sent map[string]any) error {
 	if len(valid) > 0 {
 		text += " It is not " + prose.Or(valid) + "."
 	}
+	if strings.Trim(path.Pattern, "^$") == "config" { // most secrets engines take their login here
+		text += " An Oracle user is stored at integrations/NAME."
+	}
 	return usererror.New(usererror.UnknownField, "%s This path accepts %s", text, fieldList(path))
 }
 

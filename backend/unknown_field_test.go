@@ -32,6 +32,13 @@ func TestUnknownFieldGetsTheValidOnes(t *testing.T) {
 	}
 }
 
+func TestLoginAtConfigIsSentToIntegrations(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewMount(t)
+
+	m.RefusedAs(usererror.UnknownField, logical.UpdateOperation, "config", map[string]any{"username": "A"}, "integrations/NAME")
+}
+
 func TestUnknownFieldThatMayBeSecretIsNotNamed(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
