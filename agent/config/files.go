@@ -31,7 +31,7 @@ func ReadSecret(path string) (secret.Value, error) {
 	case err != nil:
 		return secret.Value{}, fmt.Errorf("cannot read %s (%w): check that it is a file", path, errors.Unwrap(err))
 	case len(raw) > maxSecretFile:
-		return secret.Value{}, fmt.Errorf("%s is larger than the %d KiB that a secret may have: name the right file", path, maxSecretFile>>10)
+		return secret.Value{}, fmt.Errorf("%s is too large for a secret, which has at most %d KiB: name the right file", path, maxSecretFile>>10)
 	}
 
 	text, err := input.Decode(raw)
