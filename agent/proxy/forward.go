@@ -43,6 +43,7 @@ func (x *exchange) forward(ctx context.Context, w http.ResponseWriter) (err erro
 	reverse.ErrorHandler = func(_ http.ResponseWriter, _ *http.Request, cause error) { err = cause }
 
 	var awaitUpload func() // set if the pod answers before the upload has ended
+
 	reverse.ModifyResponse = func(response *http.Response) error { //nolint:contextcheck // it waits as long as the program's request
 		if err := x.prepareFinalResponse(response); err != nil {
 			return err
