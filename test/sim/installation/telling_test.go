@@ -137,6 +137,11 @@ func (w *world) ignoreExpiryWarnings() {
 		w.lastOutage = time.Now()
 	}
 	w.wantRepair()
+
+	// The status may have led to a more urgent repair first, such as that of a certificate which has expired meanwhile.
+	if w.pager.tellsOf(name) && w.readStatus("status/"+name).State == "expiring" {
+		w.wantRepair()
+	}
 }
 
 // ignoreCertificateWarnings lets nobody import a signer's next certificate before the pager calls. It skips a long wait.
