@@ -198,7 +198,8 @@ func (w *world) recovery(rt *rapid.T) {
 func (w *world) recoveryBySecondTry(name string, l lockout.Ledger, p account.Policy) (time.Duration, bool) {
 	end, comes := holdEnds(l, p)
 	s := w.truth(name)
-	blocked := s.FailedInARow >= w.pod.Switches().LockThreshold-1
+	blocked := s.FailedInARow >= w.pod.Switches().LockThreshold-1 ||
+		len(l.Charges) >= maxFailedInARow-1 // the fourth attempt belongs to the person who repairs
 	soon := l.DirectoryCountedRefusal && w.lag() > 0 // the second try may come an hour after the first, which is within the lag
 	if !comes || blocked || soon || w.untriedCandidates(name) >= p.LoginFailureBudget-engineCharges(l) || w.failedAtDomain[name] ||
 		l.SeenLocked || l.SeenInactive || !l.UnblockedAt.IsZero() || l.MayTryNewPassword || w.lag() > time.Until(end) {
