@@ -10,8 +10,8 @@ import (
 )
 
 const (
-	// Cooldown is the minimum time between identical messages about one incident, except for the start of a critical one. If a non-critical
-	// incident keeps coming back (flapping), the longer FlapCooldown applies instead.
+	// Cooldown is the minimum time between identical messages about one incident, except for a lock or the start of a critical one. If a
+	// non-critical incident keeps coming back (flapping), the longer FlapCooldown applies instead.
 	Cooldown = 15 * time.Minute
 
 	// FlapThreshold is how often an incident must come back to count as flapping. Each return must be within a day of the last.
@@ -77,6 +77,9 @@ func (e SentIncident) inCooldownFor(i Incident, now time.Time) bool {
 	switch {
 	case critical && !e.isOpenCriticalProblem():
 		// The start of a critical problem never waits.
+		return false
+	case critical && i.State == string(account.StateLocked) && !i.isGroup():
+		// Neither does a lock, because whoever has just unlocked the user takes it for repaired. The message in between has its own cooldown.
 		return false
 	case !critical && e.isOpenCriticalProblem():
 		// A drop from critical to a lower severity waits if the last such drop was recent, or if the problem keeps coming back.

@@ -147,11 +147,18 @@ func TestNextPlansMessages(t *testing.T) {
 			{35 * time.Hour, gl(ok, 13), []string{"resolved m/gl/6/resolved"}},
 		}},
 		"a brief return to the previous critical state is not sent": {steps: []step{
-			{0, gl(locked, 2), []string{"trouble m/gl/2"}},
+			{0, gl(account.StateExpired, 2), []string{"trouble m/gl/2"}},
 			{minute, gl(rejected, 3), []string{"trouble m/gl/3"}},
-			{2 * minute, gl(locked, 4), nil},
+			{2 * minute, gl(account.StateExpired, 4), nil},
 			{3 * minute, gl(rejected, 5), nil},
 			{60 * minute, gl(rejected, 5), nil},
+		}},
+		"a new lock is sent at once, but only after another message": {steps: []step{
+			{0, gl(locked, 2), []string{"trouble m/gl/2"}},
+			{minute, gl(rejected, 3), []string{"trouble m/gl/3"}},
+			{2 * minute, gl(locked, 4), []string{"trouble m/gl/4"}},
+			{3 * minute, gl(rejected, 5), nil},
+			{4 * minute, gl(locked, 6), nil},
 		}},
 		"quiet hours postpone incidents that are not critical": {
 			change: func(r *config.Receiver) { r.QuietHours = night }, steps: []step{
