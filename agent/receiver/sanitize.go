@@ -27,13 +27,16 @@ const (
 
 // oneLine returns untrusted text as one line of at most limit characters, with U+FFFD for each unprintable one.
 func oneLine(text string, limit int) string {
-	return prose.Shorten(prose.Line(text, unicode.ReplacementChar), limit)
+	return prose.Shorten(prose.Line(beginningOf(text), unicode.ReplacementChar), limit)
 }
+
+// beginningOf returns far more of text than any message shows, so that cleaning a huge text takes little time.
+func beginningOf(text string) string { return text[:min(len(text), 64<<10)] }
 
 // cleanLines applies oneLine to each line of text, and drops empty lines.
 func cleanLines(text string, limit int) string {
 	var kept []string
-	for line := range strings.Lines(text) {
+	for line := range strings.Lines(beginningOf(text)) {
 		if line = oneLine(line, limit); line != "" {
 			kept = append(kept, line)
 		}
