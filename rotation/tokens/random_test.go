@@ -132,6 +132,10 @@ func (h *history) repair() {
 		_, _ = h.m.Do(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release", "count_reset": true})
 	case strings.Contains(text, "action=adopt"): // no event changes the password
 		_, _ = h.m.Do(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "adopt", "password": mounttest.Password})
+	case strings.Contains(text, "integrations/gl password=-"): // the advice is to set a password in Fusion, and to store it
+		const next = "Advised-Horse-42"
+		_ = pod.SetPassword(mounttest.User, next)
+		_, _ = h.m.Do(logical.PatchOperation, "integrations/gl", map[string]any{"password": next})
 	}
 
 	h.advance(2 * day)
