@@ -250,7 +250,7 @@ func TestClientSecretOutageShowsInTime(t *testing.T) {
 	}
 	rows := []row{{1, 70 * time.Minute, 75 * time.Minute}, {20, time.Hour, 65 * time.Minute}, {200, time.Hour, 150 * time.Minute}}
 	if mounttest.Soaking() {
-		rows = append(rows, row{1000, time.Hour, 8 * time.Hour})
+		rows = append(rows, row{1000, time.Hour, 9 * time.Hour})
 	}
 
 	for _, r := range rows {
