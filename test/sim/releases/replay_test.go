@@ -23,7 +23,7 @@ import (
 var record = flag.Bool("record", false, "replace the answers in testdata with those of this checkout")
 
 // recording has the requests of the last release, and its answers. test/README.md says how to change it.
-const recording = "testdata/2d1faaf9.jsonl"
+const recording = "testdata/3edc23f3.jsonl"
 
 // clientSecret is the secret of the applications that request their own tokens.
 const clientSecret = "idcscs-first-0a1b"
@@ -39,14 +39,7 @@ type exchange struct {
 
 // confirmations maps the lines of the recording that are refused on purpose to the field that the changelog tells users to add.
 func confirmations() map[int]string {
-	fields := map[int]string{}
-	for _, line := range []int{93, 163, 504, 505, 506, 507, 512, 513, 514, 515, 540, 542, 544, 546, 548, 550, 552, 560} {
-		fields[line] = "replace_user"
-	}
-	for _, line := range []int{169, 316, 555, 558} {
-		fields[line] = "force"
-	}
-	return fields
+	return map[int]string{}
 }
 
 // confirmed returns the request with the field set to true.
@@ -107,8 +100,8 @@ func TestReleasedAnswersStillHold(t *testing.T) {
 func start(t *testing.T) func(exchange) exchange {
 	t.Helper()
 	const password = "Correct-Horse-9"
-	names := []string{"ADMIN", "ADMIN_2", "ADMIN_3", "API_GL", "API_A", "API_B", "API_C", "API_D", "API_E", "API_F", "API_TOKEN"}
-	for i := range 15 {
+	names := []string{"ADMIN", "ADMIN_2", "ADMIN_3", "ADMIN_4", "API_GL", "API_A", "API_B", "API_C", "API_D", "API_E", "API_F", "API_TOKEN"}
+	for i := range 35 {
 		names = append(names, fmt.Sprint("API_", i+1))
 	}
 	var users []oraclesim.User
