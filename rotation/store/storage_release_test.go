@@ -468,6 +468,71 @@ func checkMoveAndHistory(t *testing.T, file string) {
 	}
 }
 
+// In these mounts, removed and fresh have a signer, and an identity domain that may invalidate their passwords. After 40 days of recorded
+// reads and a read of a token, retire/ has removed the password of removed, but not invalidated it. The reads of fresh have been recorded
+// for three days, and an application read its token yesterday.
+func TestReleasedMovesToTokensSurviveUpgrade(t *testing.T) {
+	t.Parallel()
+	forReleasesSince(t, "3edc23f3", checkMovesToTokens)
+}
+
+func checkMovesToTokens(t *testing.T, file string) {
+	t.Helper()
+	m, _ := openGolden(t, file)
+	trustStoredCertificates(m)
+
+	fresh := m.Read("status/fresh")
+	if days, readers := readsIn(t, fresh); days != 3 || readers != "" {
+		t.Errorf("fresh has %d days of reads by %q, want 3 days by nobody", days, readers)
+	}
+	mounttest.AssertFields(t, "fresh", fresh, map[string]any{"password_unused": true})
+
+	for name, access := range map[string]string{"removed": "token", "fresh": "both"} {
+		want := map[string]any{"state": "ok", "access": access, "password_invalidated": nil}
+		mounttest.AssertFields(t, name+" is opened", m.Read("status/"+name), want)
+		mounttest.AssertFields(t, name+" is checked", m.Put("check/"+name, nil).Data, want)
+		if !m.OracleAccepts(m.Read("token/" + name)) {
+			t.Errorf("an application that reads token/%s cannot log in", name)
+		}
+	}
+}
+
+// In these mounts, imported is a single account with a directory, which was stored with auto_rotate=false and never rotated.
+func TestReleasedImportSurvivesUpgrade(t *testing.T) {
+	t.Parallel()
+	forReleasesSince(t, "3edc23f3", checkImport)
+}
+
+func checkImport(t *testing.T, file string) {
+	t.Helper()
+	m, _ := openGolden(t, file)
+
+	want := map[string]any{"state": "ok", "access": "password", "auto_rotate": false, "credential_version": 1}
+	mounttest.AssertFields(t, "opened", m.Read("status/imported"), want)
+	mounttest.AssertFields(t, "checked", m.Put("check/imported", nil).Data, want)
+	if !m.OracleAccepts(m.Read("creds/imported")) {
+		t.Error("an application that reads creds/imported cannot log in")
+	}
+}
+
+// In these mounts, an administrator has dated the client secret of the directory domain 100 days back.
+func TestReleasedDateOfDirectorySecretSurvivesUpgrade(t *testing.T) {
+	t.Parallel()
+	forReleasesSince(t, "3edc23f3", checkDateOfDirectorySecret)
+}
+
+func checkDateOfDirectorySecret(t *testing.T, file string) {
+	t.Helper()
+	m, _ := openGolden(t, file)
+
+	set, err := time.Parse(time.RFC3339, fmt.Sprint(m.Read("directories/domain")["client_secret_set_time"]))
+	mounttest.Must(t, err)
+
+	if days := int(time.Since(set) / account.Day); days != 100 {
+		t.Errorf("the client secret is %d days old, want 100", days)
+	}
+}
+
 // TestReleasedMountOpensWhole checks that the report has every stored integration, and the audit record every stored event.
 func TestReleasedMountOpensWhole(t *testing.T) {
 	t.Parallel()
@@ -526,7 +591,9 @@ func readsIn(t *testing.T, status map[string]any) (days int, readers string) {
 // forReleasesSince runs check in a parallel subtest for the commit first and each later one, with the file of the mount that it has stored.
 func forReleasesSince(t *testing.T, first string, check func(t *testing.T, file string)) {
 	t.Helper()
-	commits := []string{"511a03e", "6d67d466", "d24cafb7", "26a7c401", "7e167ad5", "a6eb7c19", "093c1865", "ad3cd29c", "a4e61278", "2d1faaf9"}
+	commits := []string{
+		"511a03e", "6d67d466", "d24cafb7", "26a7c401", "7e167ad5", "a6eb7c19", "093c1865", "ad3cd29c", "a4e61278", "2d1faaf9", "3edc23f3",
+	}
 	for _, commit := range commits[slices.Index(commits, first):] {
 		t.Run(commit, func(t *testing.T) {
 			t.Parallel()
