@@ -217,13 +217,40 @@ func clientProblems(after time.Duration) []estate.Status {
 	return statuses
 }
 
-// uncheckedProblems is like clientProblems, for the agent of commit 2d1faaf9. That agent also told of the lock of stored, which has been
-// unchecked since an hour before start.
+// uncheckedProblems is like clientProblems, for the agents of commit 2d1faaf9 and later. They also told of the lock of stored, which
+// has been unchecked since an hour before start.
 func uncheckedProblems(after time.Duration) []estate.Status {
 	if after < -time.Hour {
 		return append(clientProblems(after), storedUser(locked, 2))
 	}
 	return append(clientProblems(after), storedUser(account.StateUnchecked, 3))
+}
+
+// unknownProblems returns the statuses of which the agent of commit 3edc23f3 has told besides uncheckedProblems: two passwords whose expiry
+// is unknown, and an entry that storage cannot read. It also told of oldDirectory.
+func unknownProblems() []estate.Status {
+	unknown := func(s *estate.Status) {
+		s.ExpiryUnknown = true
+		s.PasswordSet = new(start.Add(-2 * day))
+	}
+	unreadable := func(s *estate.Status) { s.Severity = account.SeverityCritical }
+	return []estate.Status{
+		integration("unknown-a", ok, 2, warnsOf(account.ReasonExpiryUnknown), unknown, startingAt(-day)),
+		integration("unknown-b", ok, 2, warnsOf(account.ReasonExpiryUnknown), unknown, startingAt(-day), ofTeam("tax")),
+		integration("damaged", account.StateUnchecked, 0, because(account.ReasonStorageUnreadable), unreadable, on(""), startingAt(-day)),
+	}
+}
+
+// oldDirectory returns an identity domain whose client secret is old.
+func oldDirectory() estate.Directory {
+	return estate.Directory{
+		Mount:   "m",
+		Name:    "domain",
+		URL:     "https://domain.example.com",
+		State:   account.DirectoryOK,
+		Reason:  account.ReasonClientSecretOld,
+		Message: "What to do about domain.",
+	}
 }
 
 func storedUser(state account.State, seq int64) estate.Status {
@@ -253,19 +280,22 @@ func TestStateOfTwoReceiversSendsNothingTwice(t *testing.T) {
 	t.Parallel()
 	// The check of stored finds the lock again, so its alert lasts.
 	lockedAgain := func(after time.Duration) []estate.Status { return append(clientProblems(after), storedUser(locked, 4)) }
+	withUnknown := func(after time.Duration) []estate.Status { return append(lockedAgain(after), unknownProblems()...) }
 	for commit, stored := range map[string]struct {
-		problems func(time.Duration) []estate.Status
-		deadline *time.Time
+		problems    func(time.Duration) []estate.Status
+		deadline    *time.Time
+		directories []estate.Directory
 	}{
-		"a6eb7c19": {overlappingProblems, nil},
-		"093c1865": {explainedProblems, nil},
-		"ad3cd29c": {undatedProblems, new(start.Add(storedDeadline))},
-		"a4e61278": {clientProblems, new(start.Add(storedDeadline))},
-		"2d1faaf9": {lockedAgain, new(start.Add(storedDeadline))},
+		"a6eb7c19": {overlappingProblems, nil, nil},
+		"093c1865": {explainedProblems, nil, nil},
+		"ad3cd29c": {undatedProblems, new(start.Add(storedDeadline)), nil},
+		"a4e61278": {clientProblems, new(start.Add(storedDeadline)), nil},
+		"2d1faaf9": {lockedAgain, new(start.Add(storedDeadline)), nil},
+		"3edc23f3": {withUnknown, new(start.Add(storedDeadline)), []estate.Directory{oldDirectory()}},
 	} {
 		t.Run(commit, func(t *testing.T) {
 			t.Parallel()
-			continueAndEnd(t, officeStoredBy(t, commit), stored.problems, stored.deadline)
+			continueAndEnd(t, officeStoredBy(t, commit), stored.problems, stored.deadline, stored.directories)
 		})
 	}
 }
@@ -286,7 +316,7 @@ func TestStateOf093c1865KeepsTheQuotationForTheEnd(t *testing.T) {
 
 func TestStateOfReleaseContinuesTheDeadline(t *testing.T) {
 	t.Parallel()
-	forEachStoredState(t, continueDeadline, "ad3cd29c", "a4e61278", "2d1faaf9")
+	forEachStoredState(t, continueDeadline, "ad3cd29c", "a4e61278", "2d1faaf9", "3edc23f3")
 }
 
 func continueDeadline(t *testing.T, o *office) {
@@ -318,7 +348,7 @@ func continueDeadline(t *testing.T, o *office) {
 
 func TestStateOfReleaseKeepsAnAssumedExpiry(t *testing.T) {
 	t.Parallel()
-	forEachStoredState(t, checkAssumedExpiry, "ad3cd29c", "a4e61278", "2d1faaf9")
+	forEachStoredState(t, checkAssumedExpiry, "ad3cd29c", "a4e61278", "2d1faaf9", "3edc23f3")
 }
 
 func checkAssumedExpiry(t *testing.T, o *office) {
@@ -332,7 +362,7 @@ func checkAssumedExpiry(t *testing.T, o *office) {
 
 func TestStateOfReleaseAnnouncesOnlyTheNextRejectedLogin(t *testing.T) {
 	t.Parallel()
-	forEachStoredState(t, checkRejectedLogins, "a4e61278", "2d1faaf9")
+	forEachStoredState(t, checkRejectedLogins, "a4e61278", "2d1faaf9", "3edc23f3")
 }
 
 func checkRejectedLogins(t *testing.T, o *office) {
@@ -357,7 +387,7 @@ func checkRejectedLogins(t *testing.T, o *office) {
 
 func TestStateOfReleaseRemindsOfOldSecretsAfterAMonth(t *testing.T) {
 	t.Parallel()
-	forEachStoredState(t, checkReminderOfOldSecrets, "a4e61278", "2d1faaf9")
+	forEachStoredState(t, checkReminderOfOldSecrets, "a4e61278", "2d1faaf9", "3edc23f3")
 }
 
 func checkReminderOfOldSecrets(t *testing.T, o *office) {
@@ -380,20 +410,56 @@ func checkReminderOfOldSecrets(t *testing.T, o *office) {
 }
 
 // A critical alert waits three hours for a check, and one of them has passed in the stored state.
-func TestStateOf2d1faaf9ContinuesTheWaitForACheck(t *testing.T) {
+func TestStateOfReleaseContinuesTheWaitForACheck(t *testing.T) {
 	t.Parallel()
-	o := officeStoredBy(t, "2d1faaf9")
+	forEachStoredState(t, continueWaitForCheck, "2d1faaf9", "3edc23f3")
+}
+
+func continueWaitForCheck(t *testing.T, o *office) {
+	t.Helper()
 	o.Take("admins")
 
 	var got []string
 	for after := 30 * time.Minute; after <= 4*time.Hour; after += 30 * time.Minute {
 		o.seeDeadline(after, storedDeadline, uncheckedProblems(after)...)
 		for _, m := range o.Take("admins") {
-			got = append(got, fmt.Sprintf("%v: %s %s as %s", after, m.Name, m.Kind, m.CloseReason))
+			if m.Name == "stored" {
+				got = append(got, fmt.Sprintf("%v: %s %s as %s", after, m.Name, m.Kind, m.CloseReason))
+			}
 		}
 	}
 
 	if want := []string{"2h0m0s: stored resolved as unchecked"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// The agent of commit 3edc23f3 put the server into titles and IDs. Its reminders must stay in those threads.
+func TestStateOf3edc23f3RemindsOfUnknownExpiriesAndAnOldDirectory(t *testing.T) {
+	t.Parallel()
+	o := officeStoredBy(t, "3edc23f3")
+	titles := map[string]string{} // by ID
+	for _, m := range o.Take("admins") {
+		titles[m.ID] = m.Title
+	}
+
+	mount := snapshotOf(unknownProblems()...).Mounts[0]
+	mount.Directories = []estate.Directory{oldDirectory()}
+	var got []string
+	for after := day; after <= 35*day; after += day {
+		for _, m := range o.look(after, mount) {
+			if m.State == notify.StateExpiryUnknown || m.Name == "directories/domain" {
+				got = append(got, fmt.Sprintf("day %d: %s of %s", after/day, m.Kind, titles[m.Thread]))
+			}
+		}
+	}
+
+	want := []string{
+		"day 14: reminder of m/pod.example.com: password expiry unknown",
+		"day 28: reminder of m/pod.example.com: password expiry unknown",
+		"day 30: reminder of m/directories/domain: client secret old on domain.example.com",
+	}
+	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
@@ -424,12 +490,13 @@ func officeStoredBy(t *testing.T, commit string) *office {
 }
 
 // continueAndEnd checks that the stored problems cause no message while they last, and that each alert ends once. The mount's
-// deadline may be nil.
-func continueAndEnd(t *testing.T, o *office, problems func(after time.Duration) []estate.Status, deadline *time.Time) {
+// deadline may be nil. It modifies directories.
+func continueAndEnd(t *testing.T, o *office, problems func(after time.Duration) []estate.Status, deadline *time.Time, directories []estate.Directory) {
 	t.Helper()
 	see := func(after time.Duration, statuses []estate.Status) {
 		o.snapshot = snapshotOf(slices.Clone(statuses)...)
 		o.snapshot.Mounts[0].PasswordLoginDeadline = deadline
+		o.snapshot.Mounts[0].Directories = slices.Clone(directories)
 		o.QueueNewMessages(start.Add(after))
 	}
 
@@ -454,6 +521,9 @@ func continueAndEnd(t *testing.T, o *office, problems func(after time.Duration) 
 	healthy := problems(0)
 	for i, s := range healthy {
 		healthy[i] = integration(s.Name, ok, 3, ofTeam(s.Owner), startingAt(12*time.Hour), unusedPassword)
+	}
+	for i := range directories {
+		directories[i].Reason = ""
 	}
 	see(12*time.Hour, healthy)
 	see(12*time.Hour+day, healthy)
