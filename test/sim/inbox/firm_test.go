@@ -47,7 +47,8 @@ type firm struct {
 	counted  map[string]int      // how many locks of each user have been noticed
 	locks    []lock
 
-	endedPasswords int // how often a person has replaced a valid password that Vault had
+	endedPasswords int           // how often a person has replaced a valid password that Vault had
+	downtime       time.Duration // the sum of the times for which each application was stopped, or failed
 }
 
 // An application calls Oracle regularly, unless it is stopped.
@@ -243,7 +244,9 @@ func (f *firm) rejectEverybody(length time.Duration) {
 func (f *firm) work(length time.Duration) {
 	f.sendAs(byEngine, func() {
 		for end := time.Now().Add(length); time.Now().Before(end); {
-			f.Advance(min(f.tick, time.Until(end)))
+			step := min(f.tick, time.Until(end))
+			f.Advance(step)
+			f.countDowntime(step)
 			if !f.outageEnds.IsZero() && time.Now().After(f.outageEnds) {
 				f.say("the outage ends")
 				f.pod.ClearFaults()
@@ -268,6 +271,15 @@ func (f *firm) callApplications() {
 		if !app.stopped && !time.Now().Before(app.next) {
 			app.works = app.call()
 			app.next = time.Now().Add(app.every)
+		}
+	}
+}
+
+// countDowntime adds the time that has just passed for each application that was down.
+func (f *firm) countDowntime(passed time.Duration) {
+	for _, app := range f.apps {
+		if app.stopped || !app.works {
+			f.downtime += passed
 		}
 	}
 }

@@ -42,7 +42,10 @@ func TestMailIsEnough(t *testing.T) {
 
 	var mu sync.Mutex
 	seedsWith := map[harm][]uint64{}
+	var locks int
+	var downtime time.Duration
 	t.Cleanup(func() {
+		t.Logf("%d stories have %d locks, and their applications are down for %.0f hours", len(seeds), locks, downtime.Hours())
 		for _, h := range []harm{deadEnd, avoidableLock, exceptedLock, silentOutage, silentWarning, endedPassword} {
 			found := slices.Sorted(slices.Values(seedsWith[h]))
 			t.Logf("%d of %d stories have %s: %v", len(found), len(seeds), h, found)
@@ -58,10 +61,12 @@ func TestMailIsEnough(t *testing.T) {
 			playAtEitherPeriod(t, seed, func(s *site) {
 				e := newEmergency(s, seed)
 				harms := e.play()
-				s.T.Logf("harms: %q\n%s", harms, strings.Join(e.firm.lines, "\n"))
+				s.T.Logf("harms: %q, locks: %d, downtime: %v\n%s", harms, len(e.firm.locks), e.firm.downtime, strings.Join(e.firm.lines, "\n"))
 
 				mu.Lock()
 				defer mu.Unlock()
+				locks += len(e.firm.locks)
+				downtime += e.firm.downtime
 				for _, h := range harms {
 					seedsWith[h] = append(seedsWith[h], seed)
 				}
@@ -84,6 +89,7 @@ func (e *emergency) play() (harms []harm) {
 	f := e.firm
 	e.install()
 	e.precede()
+	f.downtime = 0 // an application that has not called yet is not down
 	e.strike(e.fault)
 	silences := e.repair()
 
