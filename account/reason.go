@@ -110,10 +110,10 @@ const (
 	// the stored password worked, but later logins failed, so checks and rotations wait for a release
 	ReasonLoginsHeld Reason = "logins_held"
 
-	// Oracle rejects the password, but accepts a token of the same user; critical if the password was read in the last 35 days
+	// Oracle rejects the password, but accepts a token of the same user; critical until the move to tokens is proved
 	ReasonPasswordLoginsEnded Reason = "password_logins_ended"
 
-	ReasonPasswordTrouble     Reason = "password_trouble"     // the password does not work, but in the last 35 days applications read only tokens
+	ReasonPasswordTrouble     Reason = "password_trouble"     // the password does not work, but applications read only tokens; after a 401, for 35 days
 	ReasonTokenTrouble        Reason = "token_trouble"        // the login works by password, but not by token, and nobody read a token in the last 35 days
 	ReasonTokenRefused        Reason = "token_refused"        // the pod rejects a new token
 	ReasonTokenDenied         Reason = "token_denied"         // the identity domain issues no token for this user or client

@@ -133,8 +133,11 @@ func changesAt(s Snapshot, v Verdict, now time.Time) time.Time {
 	}
 
 	// The status says whether the password is in use or can be retired, and the severity of a credential's problem depends on that.
+	if u := s.Usage; s.Token != nil {
+		instants = append(instants, u.PasswordReadAt.Add(UsageWindow), u.TokenReads.Last.Add(UsageWindow), u.MoveProvedAt(now))
+	}
 	if s.AccessKind() == AccessBoth {
-		instants = append(instants, s.Usage.PasswordReadAt.Add(UsageWindow), s.Usage.TokenReadAt.Add(UsageWindow), s.Usage.RecordedSince.Add(UsageWindow))
+		instants = append(instants, s.Usage.RecordedSince.Add(UsageWindow))
 	}
 	if s.Ledger.RefusedLogins() > 0 { // the advice for a rejection changes shortly before password_end_date, and again on that date
 		instants = append(instants, s.PasswordLoginsEndAt.Add(-passwordLoginsEndMargin), s.PasswordLoginsEndAt)

@@ -15,7 +15,7 @@ const (
 	RetirementNeedsTokens  RetirementReadiness = "needs_tokens"  // no token has accessed a module, or tokens fail
 	RetirementRead         RetirementReadiness = "recently_read" // an application has read the password within UsageWindow
 	RetirementTokensUnread RetirementReadiness = "tokens_unread" //nolint:gosec // a code: no token was read within UsageWindow
-	RetirementTooEarly     RetirementReadiness = "too_early"     // reads have not been recorded for long enough to know of a monthly job
+	RetirementTooEarly     RetirementReadiness = "too_early"     // the password is unused, but the move to tokens is not proved yet
 	RetirementPossible     RetirementReadiness = "possible"
 	RetirementAdvised      RetirementReadiness = "advised" // retiring the password is advised instead of repairing it
 )
@@ -32,25 +32,35 @@ func (s Snapshot) RetirementReadiness(now time.Time) RetirementReadiness {
 		return RetirementRead
 	case !s.TokensInUse(now):
 		return RetirementTokensUnread
-	case UsageHistoryTooShort(s.Usage.RecordedSince, now):
+	case !s.MoveProved(now):
 		return RetirementTooEarly
-	}
-
-	// Retirement is not advised if applications follow rotations, because a rotation then repairs the password. The guard must also allow
-	// a token, because retire/ verifies one first.
-	denial := lockout.AllowToken(s.Ledger, now).Denial
-	mayTest := denial == lockout.Allowed || denial == lockout.DenyInFlight
-	if s.PasswordUnused(now) && !s.ApplicationsFollowRotations() && s.SupportsChangePasswordCmd() && mayTest {
+	case s.retirementSparesRepair(now):
 		return RetirementAdvised
 	}
 	return RetirementPossible
 }
 
-// UsageHistoryTooShort reports whether reads of a password have been recorded for less than UsageWindow.
-func UsageHistoryTooShort(since, now time.Time) bool {
-	return since.IsZero() || now.Sub(since) < UsageWindow
+// AdvisesRetirement reports whether the status advises retiring the password instead of repairing it. For a password that no longer works,
+// that needs no proved move, because an application with a copy has already lost its access. Reads must then have been recorded for
+// UsageWindow, to know of a monthly job.
+func (s Snapshot) AdvisesRetirement(now time.Time) bool {
+	if readiness := s.RetirementReadiness(now); readiness != RetirementTooEarly {
+		return readiness == RetirementAdvised
+	}
+
+	knowsReaders := !s.Usage.RecordedSince.IsZero() && !InUse(s.Usage.RecordedSince, now)
+	broken := s.Refusal().StoredPasswordRefused || s.OnlyPasswordGetsErrors(now)
+	return knowsReaders && broken && s.WithoutEndedLock(now).retirementSparesRepair(now)
 }
 
-// ShortUsageHistoryWarning is the warning for retiring a password whose reads were recorded only briefly.
-const ShortUsageHistoryWarning = "reads of the password were watched for less than 35 days, so a monthly job may still need it, " +
+// retirementSparesRepair reports whether retiring an unused password is less work than repairing it. It is not if applications follow
+// rotations, because a rotation then repairs the password. The guard must also allow a token, because retire/ verifies one first.
+func (s Snapshot) retirementSparesRepair(now time.Time) bool {
+	denial := lockout.AllowToken(s.Ledger, now).Denial
+	mayTest := denial == lockout.Allowed || denial == lockout.DenyInFlight
+	return s.PasswordUnused(now) && !s.ApplicationsFollowRotations() && s.SupportsChangePasswordCmd() && mayTest
+}
+
+// ShortUsageHistoryWarning is the warning for retiring a password before tokens have been read for UsageWindow.
+const ShortUsageHistoryWarning = "tokens have been read for less than 35 days, so a monthly job may still need the password, " +
 	"and an application with its own copy never shows up: wait, unless you know that all applications use tokens"

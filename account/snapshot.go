@@ -29,32 +29,13 @@ type Snapshot struct {
 	StorageFailing          bool     // the last attempt to write to storage, or to store this integration's results, failed
 	// Unreadable is an entry that the integration needs and storage cannot read, or nil. If it is set, the other fields may be wrong.
 	Unreadable              *UnreadableEntry
-	Usage                   Usage
+	Usage                   Usage       // zero for an integration without tokens
 	DirectoryPasswordExpiry ExpiryTimes // the age of a fusion directory's own password
+	// StandbyCachedUntil is when the last ttl ends with which a pair's previous password was served. Both accounts' snapshots have it.
+	StandbyCachedUntil time.Time
 	// PodPasswordLoginAt is when any integration last logged in to this pod by password.
 	PodPasswordLoginAt time.Time
 	Mount              shell.Mount // the mount's path, which the commands in advice name; set by WithMount
-}
-
-// Usage describes the reads of an integration that has both a password and a signer.
-type Usage struct {
-	PasswordReadAt, TokenReadAt time.Time // when applications last asked for the password and for a token
-	RecordedSince               time.Time // when the recording of reads began
-}
-
-// UsageWindow is how long a credential counts as in use after a read. It covers monthly jobs.
-const UsageWindow = 35 * Day
-
-// InUse reports whether a credential was read within UsageWindow before now.
-func InUse(read, now time.Time) bool { return !read.IsZero() && now.Before(read.Add(UsageWindow)) }
-
-// TokensInUse reports whether an application has read a token within UsageWindow.
-func (s Snapshot) TokensInUse(now time.Time) bool { return InUse(s.Usage.TokenReadAt, now) }
-
-// PasswordUnused reports whether applications have read tokens within UsageWindow, but not the stored password. If they have read neither,
-// the password still counts as needed, because an application may have a copy.
-func (s Snapshot) PasswordUnused(now time.Time) bool {
-	return s.AccessKind() == AccessBoth && s.TokensInUse(now) && !InUse(s.Usage.PasswordReadAt, now)
 }
 
 // EffectiveRecord returns the check results for the stored credential, correcting for a crash between two storage writes. It drops results

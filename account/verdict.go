@@ -21,8 +21,8 @@ type Verdict struct {
 	Reason     Reason
 	Confidence StateConfidence
 	Expiry     time.Time // zero if there is none or it is unknown
-	// RaisedToCritical is set if the severity is critical instead of the reason's usual one, because applications read a password that does not
-	// work or has expired.
+	// RaisedToCritical is set if the severity is critical instead of the reason's usual one, because applications may send a password that does
+	// not work or has expired.
 	RaisedToCritical bool
 	LoginKind        LoginKind // the login that the verdict is about
 	// ChangesAt is when the passage of time may next change the verdict, as when a password expires; zero if never.
@@ -162,7 +162,7 @@ func (a passwordAndTokenVerdicts) verdictToShow(problem Verdict) Verdict {
 func PasswordVerdict(s Snapshot, now time.Time) Verdict {
 	r := s.EffectiveRecord()
 	if ended, found := passwordsEnded(s, now); found && s.Integration.Rotation.Phase != PhaseUnresolved {
-		return ended.withStateAndSeverity() // this verdict explains the refusal, and is critical only if the password is in use
+		return ended.withStateAndSeverity() // this verdict explains the refusal, and is critical until the move to tokens is proved
 	}
 
 	return s.worstOf(r, now, passwordVerdictRules()...)
@@ -305,9 +305,20 @@ func (a passwordAndTokenVerdicts) tokenFailureMayBeOutage() bool {
 	return a.token.Reason == r.FailureReason && (a.TokenSharesOutage() || awaitsPassword)
 }
 
-// tokensReplacePassword reports whether the password's problem does not affect applications, because they use only tokens, which work. It
-// is false for a locked or inactive account, an unreachable pod and an unfinished rotation, which concern more than the password.
+// tokensReplacePassword reports whether the password's problem does not affect applications, because they use only tokens, which work. For a
+// refused password that needs a proved move, because an application may have its own copy.
 func (a passwordAndTokenVerdicts) tokensReplacePassword() bool {
+	return a.onlyUnusedPasswordFails() && (!a.Refusal().StoredPasswordRefused || a.MoveProved(a.now))
+}
+
+// OnlyUnusedPasswordFails reports whether the password has a critical problem, while applications read only tokens, which work. It is false
+// for a locked or inactive account, an unreachable pod and an unfinished rotation, which concern more than the password.
+func (s Snapshot) OnlyUnusedPasswordFails(now time.Time) bool {
+	a := assess(s, now)
+	return a.password.critical() && a.onlyUnusedPasswordFails()
+}
+
+func (a passwordAndTokenVerdicts) onlyUnusedPasswordFails() bool {
 	passwordStates := []State{StateRejected, StateExpired, StateExpiring, StateMustChange, StateUnchecked}
 	onlyPassword := slices.Contains(passwordStates, a.password.State)
 	tokensWork := a.TokenRecord().LastLoginResult == LoginAccepted && !a.token.critical()

@@ -28,7 +28,8 @@ func TestUncheckedPasswordPrecedesWarningOfTokens(t *testing.T) {
 		s := accounttest.Snapshot()
 		accounttest.WithToken()(&s)
 		s.Token.Record.Modules = accounttest.Findings(oracle.Accessible, oracle.Missing)
-		s.Record.LastLoginResult, s.Usage.TokenReadAt = login, accounttest.Start
+		s.Record.LastLoginResult = login
+		accounttest.MovedToTokens(&s)
 		if got := account.Judge(s, accounttest.Start.Add(account.Day)).Reason; got != want {
 			t.Errorf("with the login %q: got %s, want %s", login, got, want)
 		}

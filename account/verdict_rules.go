@@ -25,7 +25,7 @@ func passwordsEnded(s Snapshot, now time.Time) (Verdict, bool) {
 	if token := judgeToken(s, now); s.isCriticalDespitePause(token, now) {
 		return token, true
 	}
-	return Verdict{Reason: ReasonPasswordLoginsEnded, Confidence: Inferred, RaisedToCritical: InUse(s.Usage.PasswordReadAt, now)}, true
+	return Verdict{Reason: ReasonPasswordLoginsEnded, Confidence: Inferred, RaisedToCritical: !s.MoveProved(now)}, true
 }
 
 // observedProblem returns a verdict if the directory's last report is up to date and shows a problem with the account.

@@ -193,7 +193,7 @@ func adviceKinds() kinds {
 		s.Integration.DirectoryKind = oracle.FusionDirectory
 	}
 	copies := func(s *account.Snapshot) { s.Integration.NoAutoRotate = true }
-	onlyTokensRead := withReads(account.Usage{TokenReadAt: judged, RecordedSince: judged.Add(-account.UsageWindow)})
+	onlyTokensRead := withReads(account.Usage{TokenReads: accounttest.OneRead(judged), RecordedSince: judged.Add(-account.UsageWindow)})
 	pair := accounttest.BesideStandby(withDomain, withSchedule)
 
 	all := kindsOfIntegration()
@@ -201,7 +201,7 @@ func adviceKinds() kinds {
 		"fusion schedule":       {fusion, withSchedule},
 		"pair with copies":      {withDomain, copies, accounttest.BesideStandby(withDomain, copies)},
 		"moved pair":            {withDomain, withSchedule, pair, accounttest.WithToken(), onlyTokensRead},
-		"both without domain":   {loggedIn, accounttest.WithToken(), withReads(account.Usage{PasswordReadAt: judged, TokenReadAt: judged})},
+		"both without domain":   {loggedIn, accounttest.WithToken(), withReads(account.Usage{PasswordReadAt: judged, TokenReads: accounttest.OneRead(judged)})},
 		"moved long ago":        {withDomain, accounttest.WithToken(), onlyTokensRead},
 		"moved without domain":  {loggedIn, accounttest.WithToken(), onlyTokensRead},
 		"tokens without domain": {accounttest.TokenOnly()},

@@ -151,7 +151,7 @@ func (w writtenIntegration) passwordInUseWarnings() (warnings []string) {
 	}
 	if w.result.Change.RemovesPassword {
 		warnings = append(warnings, passwordStillReadWarnings(name, w.removedPasswordReaders)...)
-		warnings = append(warnings, passwordStillValidWarning(name, w.result.Entry, w.removedPasswordReaders))
+		warnings = append(warnings, passwordStillValidWarning(w.snapshot, w.result.Entry, w.now))
 	}
 	return warnings
 }

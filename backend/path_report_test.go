@@ -37,6 +37,7 @@ func TestWorkingSignerResendsNoStatus(t *testing.T) {
 		m.Patch("integrations/gl", map[string]any{"signer": "fin", "password_set_time": "2026-11-30"})
 		m.Put("signers/fin/rotate", nil) // the next key is tested every hour
 		m.Read("token/gl")
+		m.Advance(time.Minute) // the first read is stored
 
 		resent := 0
 		for range 24 {

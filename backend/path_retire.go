@@ -36,8 +36,9 @@ func pathRetire(r retireHandlers) *framework.Path {
 		Fields: map[string]*framework.FieldSchema{
 			"name": nameField("integration"),
 			"force": {
-				Type:        framework.TypeBool,
-				Description: "Remove a password even if it was read in the last 35 days, or no token was, and repeat an invalidation (default false).",
+				Type: framework.TypeBool,
+				Description: "Remove a password even if it was read in the last 35 days, or no token was. " +
+					"Invalidate it even if the move to tokens is not proved, or a second time (default false).",
 			},
 			"invalidate": {
 				Type: framework.TypeBool,
@@ -52,7 +53,7 @@ func pathRetire(r retireHandlers) *framework.Path {
 					"result": {
 						Type:        framework.TypeString,
 						Required:    true,
-						Description: "retired, would_retire or already_retired; recently_read or tokens_unread if the password was kept.",
+						Description: "retired, would_retire or already_retired.",
 					},
 					"invalidated": {Type: framework.TypeBool, Required: true, Description: "True if a login has proved that the old passwords were replaced."},
 					"users":       invalidationResultsSchema(),
@@ -60,11 +61,15 @@ func pathRetire(r retireHandlers) *framework.Path {
 		},
 		HelpSynopsis: synopsis,
 		HelpDescription: `
-The engine first verifies a token. It keeps the password unless applications have read tokens,
-and not the password, in the last 35 days. A pair becomes a single account. This cannot be
-undone, except by writing a new password. An invalidation needs no token, and covers former
-standby accounts too. The request fails if an old password may still log in after it.
+The engine first verifies a token. The request fails unless applications have read tokens, and
+not the password, in the last 35 days. A pair becomes a single account. This cannot be undone,
+except by writing a new password.
 
+An invalidation is refused until applications have read only tokens for 35 days, because it also
+ends their own copies of the password. It needs no working token, and covers former standby
+accounts too. The request fails if an old password may still log in after it.
+
+    vault write -f oracle-financials/retire/gl-prod
     vault write oracle-financials/retire/gl-prod invalidate=true
 `,
 	}
@@ -116,22 +121,17 @@ func (r retireHandlers) retire(ctx context.Context, req request) (*logical.Respo
 		return nil, err
 	}
 
-	// An application that has read the password recently may still need it. If none has read a token either, they may all have a copy.
+	snapshot, _ := r.cache.Snapshot(req.name)
 	readers := r.cache.RecentReaders(req.name, now)
-	warnings := passwordStillReadWarnings(req.name, readers)
-	if hasPassword && account.UsageHistoryTooShort(cached.ReadsRecordedSince, now) {
-		warnings = append(warnings, account.ShortUsageHistoryWarning)
-	}
-	if len(readers) > 0 && !force {
-		kept := "the password is kept for its readers"
-		if !hasPassword {
-			kept = "the removed password is not invalidated, because its readers may still send it"
+	if !force {
+		if err := checkPasswordUnneeded(snapshot, readers, invalidate && setsPassword(resets), now); err != nil {
+			return nil, err
 		}
-		warnings = append(warnings, kept+": once they all use tokens, repeat this command with force=true, or the agent's with --force")
-		return r.answer(req, "recently_read", nil, warnings), nil
 	}
-	if snapshot, _ := r.cache.Snapshot(req.name); hasPassword && !snapshot.TokensInUse(now) && !force {
-		return r.answer(req, "tokens_unread", nil, append(warnings, tokensUnreadWarning)), nil
+
+	warnings := passwordStillReadWarnings(req.name, readers)
+	if hasPassword && !snapshot.Usage.TokenReads.CoversWindow(now) {
+		warnings = append(warnings, account.ShortUsageHistoryWarning)
 	}
 
 	// In a dry run, removePasswords only checks the write.
@@ -144,7 +144,7 @@ func (r retireHandlers) retire(ctx context.Context, req request) (*logical.Respo
 	case dryRun:
 		return r.answer(req, "would_retire", resets, warnings), nil
 	case !invalidate:
-		return r.answer(req, "retired", nil, append(warnings, passwordStillValidWarning(req.name, retired, readers))), nil
+		return r.answer(req, "retired", nil, append(warnings, passwordStillValidWarning(snapshot, retired, now))), nil
 	}
 
 	resets, err := r.invalidateRetired(ctx, req.name, options)
@@ -237,22 +237,16 @@ func (r retireHandlers) answer(req request, result string, resets []account.Pass
 	return &logical.Response{Warnings: warnings, Data: data}
 }
 
-// tokensUnreadWarning explains the result tokens_unread. It offers no command that reads a token, because the engine would take a person's
-// read for that of an application.
-const tokensUnreadWarning = "the password is kept, because no token was read in the last 35 days, so applications may still send their own " +
-	"copy: let them read tokens; if you know that none needs the password, repeat this command for that name with force=true, " +
-	"or the agent's with --force"
-
 // passwordStillValidWarning returns the warning that Oracle may still accept a password that was removed from Vault.
-func passwordStillValidWarning(name string, entry store.IntegrationEntry, readers []string) string {
+func passwordStillValidWarning(s account.Snapshot, entry store.IntegrationEntry, now time.Time) string {
 	const warning = "Oracle may still accept the removed password: "
 	if entry.Directory == "" || !entry.PasswordRetired() { // the engine does not reset a user that an OAuth client has replaced
-		return warning + "reset it in Fusion"
+		return warning + "when no application sends a copy any more, reset it in Fusion"
 	}
 
-	advice := "to replace it with one that nobody knows, run `vault write MOUNT/retire/" + name + " invalidate=true`"
-	if len(readers) > 0 { // force stays out of the command, because a reader that still sends the password would lock the account
-		advice += ", which does nothing until you add force=true; add that only when none of its readers sends it any more"
+	advice := "to replace it with one that nobody knows, run `vault write MOUNT/retire/" + s.Integration.Name + " invalidate=true`"
+	if !s.MoveProved(now) {
+		advice += " " + whenProvedText(s, now)
 	}
 	return warning + advice
 }

@@ -82,8 +82,8 @@ func kindsOfIntegration() kinds {
 		"schedule":      {withDomain, withSchedule},
 		"pair":          {withDomain, withSchedule, accounttest.BesideStandby(withDomain, withSchedule)},
 		"unused tokens": {withDomain, accounttest.WithToken(), withReads(account.Usage{PasswordReadAt: judged})},
-		"used tokens":   {withDomain, accounttest.WithToken(), withReads(account.Usage{PasswordReadAt: judged, TokenReadAt: judged})},
-		"moved":         {withDomain, accounttest.WithToken(), withReads(account.Usage{TokenReadAt: judged})},
+		"used tokens":   {withDomain, accounttest.WithToken(), withReads(account.Usage{PasswordReadAt: judged, TokenReads: accounttest.OneRead(judged)})},
+		"moved":         {withDomain, accounttest.WithToken(), withReads(account.Usage{TokenReads: accounttest.OneRead(judged)})},
 		"tokens":        {withDomain, accounttest.TokenOnly()},
 		"client secret": {withDomain, accounttest.ClientSecret()},
 	}

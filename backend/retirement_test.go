@@ -34,13 +34,13 @@ func pauseChecks(m *mounttest.Mount) {
 }
 
 // A monthly job may not have run yet.
-func TestReminderRetiresNoPasswordBefore35RecordedDays(t *testing.T) {
+func TestReminderRetiresNoPasswordBeforeTheMoveIsProved(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		m.AddSigner(nil)
 		m.Patch("integrations/gl", map[string]any{"signer": "fin"})
 		pauseChecks(m)
-		m.Advance(account.UsageWindow - time.Hour)
+		m.Advance(2 * account.UsageWindow)
 
 		for _, step := range []struct {
 			do      func()
@@ -49,6 +49,7 @@ func TestReminderRetiresNoPasswordBefore35RecordedDays(t *testing.T) {
 			retires bool
 		}{
 			{func() { m.Read("token/gl") }, account.RetirementTooEarly, estate.StepWait, false},
+			{func() { m.Advance(account.UsageWindow - time.Hour); m.Read("token/gl") }, account.RetirementTooEarly, estate.StepWait, false},
 			{func() { m.Advance(time.Hour) }, account.RetirementAdvised, estate.StepRemove, true},
 			{func() { m.Read("creds/gl") }, account.RetirementRead, estate.StepReaders, false},
 			{func() { m.Advance(account.UsageWindow) }, account.RetirementTokensUnread, estate.StepMove, false},

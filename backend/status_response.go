@@ -29,7 +29,11 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 
 	cached, _ := b.cache.Integration(snapshot.Integration.Name)
 	usage := usageAnswer(b.cache, snapshot.Integration.Name, now)
-	addTimes(usage, map[string]time.Time{"password_reads_since": cached.ReadsRecordedSince})
+	addTimes(usage, map[string]time.Time{
+		"password_reads_since": cached.ReadsRecordedSince,
+		"token_reads_since":    snapshot.Usage.TokenReads.First,
+		"token_last_read_time": snapshot.Usage.TokenReads.Last,
+	})
 	data["usage"] = usage
 
 	// The remaining optional fields are added only if they apply to this integration.
@@ -60,15 +64,6 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 	if !snapshot.Integration.NoPassword {
 		data["password_replaced"] = snapshot.ReplacedInOracle()
 	}
-	if snapshot.AccessKind() == account.AccessBoth {
-		data["password_retirement"] = string(snapshot.RetirementReadiness(now))
-	}
-	if snapshot.PasswordUnused(now) {
-		data["password_unused"] = true
-	}
-	if snapshot.PasswordLoginsMayHaveEnded(now) {
-		data["password_logins_may_have_ended"] = true
-	}
 	if entry.NoAutoRotate {
 		data["auto_rotate"] = false
 	}
@@ -78,6 +73,7 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 
 	data["audit_users"] = userFactsAnswer(store.UserFacts(entry, snapshot))
 	addDescriptiveFields(data, entry)
+	addMoveToTokens(data, snapshot, now)
 	addRotation(data, snapshot, now)
 
 	if snapshot.Standby != nil && entry.Standby != nil {
@@ -85,6 +81,22 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 		data["standby"] = accountStatus(standby, wording.Explain(standby, now), entry.Standby.PasswordSetSource, now)
 	}
 	return data
+}
+
+// addMoveToTokens adds the fields that say how far applications have moved from the password to tokens.
+func addMoveToTokens(data map[string]any, s account.Snapshot, now time.Time) {
+	if s.AccessKind() == account.AccessBoth {
+		data["password_retirement"] = string(s.RetirementReadiness(now))
+	}
+	if s.PasswordUnused(now) {
+		data["password_unused"] = true
+	}
+	if s.MoveProved(now) {
+		data["token_move_proved"] = true
+	}
+	if s.PasswordLoginsMayHaveEnded(now) {
+		data["password_logins_may_have_ended"] = true
+	}
 }
 
 // tokenStatus returns the part of a status that describes access by tokens.

@@ -47,7 +47,7 @@ func statusSchema() map[string]*framework.FieldSchema {
 		"password_unused": boolField("True if applications have read tokens in the last 35 days, but not the stored password. " +
 			"Absent otherwise, as for a password that is still needed."),
 		"password_retirement": textField("With a password and a signer, whether the password can be retired: needs_tokens, recently_read, " +
-			"tokens_unread, too_early (reads were recorded for less than 35 days), possible, or advised (in place of any repair)."),
+			"tokens_unread, too_early (the move to tokens is not proved), possible, or advised (in place of any repair)."),
 		"password_logins_may_have_ended": boolField("True if Oracle rejects a user without a signer, password_end_date is at most 30 days " +
 			"away or has passed, and nothing points to another cause. Absent otherwise."),
 		"refused_logins": int64Field("Failed logins of the engine in a row since the last successful one. About five are assumed to lock the account."),
@@ -61,7 +61,8 @@ func statusSchema() map[string]*framework.FieldSchema {
 		"standby":  mapField("For a pair, the other account: its username and the same fields."),
 		"warnings": {Type: framework.TypeStringSlice, Description: "Warnings about the settings, and advice that is not in message."},
 		"usage": mapField("Reads of the password or client secret in the last 24 hours, counted by this process, and the last readers of " +
-			"the password: password_reads_since, password_last_read_time, and password_readers with display_name, entity_id and time."),
+			"the password: password_reads_since, password_last_read_time, and password_readers with display_name, entity_id and time. " +
+			"For tokens: token_last_read_time, and token_reads_since, which starts again after 35 days without a read."),
 		"username":     textField("Oracle user that applications get: for a pair, the current one."),
 		"server_url":   textField("URL of the pod."),
 		"owner":        textField("Person or team responsible for the integration."),
@@ -107,6 +108,7 @@ func accessSchema() map[string]*framework.FieldSchema {
 		"access": textField("How applications log in: password, token or both."),
 		"token": mapField("Access by tokens, if there is a signer or a client secret: " +
 			"state, severity, reason, message, action, warnings, last_check_time, last_success_time and certificate_expiry_time."),
+		"token_move_proved":         boolField("True if applications have read tokens, and no password, for the last 35 days. Absent otherwise."),
 		"client_id":                 textField("ID of the OAuth client. Absent without a client secret."),
 		"client_secret_set_time":    timeField("When the client secret was generated."),
 		"client_secret_expiry_time": timeField("When the client secret reaches the policy's client_secret_max_age. Oracle does not expire it."),

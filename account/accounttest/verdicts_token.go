@@ -2,6 +2,7 @@ package accounttest
 
 import (
 	"errors"
+	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
@@ -104,9 +105,14 @@ var verdictsOnTokens = map[string]VerdictCase{
 		"token_trouble", "confirmed",
 	},
 	"only the unread password fails": {
-		[]Change{WithToken(), TokensRead, WithLogin(account.LoginRefused)},
+		[]Change{WithToken(), MovedToTokens, WithLogin(account.LoginRefused)},
 		account.Day, "ok",
 		"warning", "password_trouble", "confirmed",
+	},
+	"the unread password fails after one read of a token": {
+		[]Change{WithToken(), TokensRead, WithLogin(account.LoginRefused)},
+		account.Day, "rejected",
+		"critical", "login_refused", "confirmed",
 	},
 	"logs in by password, and not by token": {
 		[]Change{WithToken(TokenRefused)}, account.Day, "ok", "warning", "token_trouble", "confirmed",
@@ -116,6 +122,11 @@ var verdictsOnTokens = map[string]VerdictCase{
 	},
 	"the password is refused, the token is not": {
 		[]Change{WithToken(), PasswordRefused},
+		account.Day, "rejected", "critical",
+		"password_logins_ended", "inferred",
+	},
+	"the password is refused after a proved move": {
+		[]Change{WithToken(), MovedToTokens, PasswordRefused},
 		account.Day, "rejected", "warning",
 		"password_logins_ended", "inferred",
 	},
@@ -154,4 +165,14 @@ func PasswordRefused(s *account.Snapshot) {
 }
 
 // TokensRead records that an application read a token at Start.
-func TokensRead(s *account.Snapshot) { s.Usage.TokenReadAt = Start }
+func TokensRead(s *account.Snapshot) {
+	s.Usage.TokenReads = OneRead(Start)
+}
+
+// MovedToTokens records that applications have read tokens for 35 days up to Start.
+func MovedToTokens(s *account.Snapshot) {
+	s.Usage.TokenReads = account.ReadSeries{First: Start.Add(-account.UsageWindow), Last: Start}
+}
+
+// OneRead returns the series of a single read.
+func OneRead(at time.Time) account.ReadSeries { return account.ReadSeries{First: at, Last: at} }

@@ -80,6 +80,9 @@ func (t messageInput) target() commandTarget { return targetOf(t.Snapshot) }
 // countResetField is the field with which a person confirms that Oracle counts failed logins from 0 again.
 const countResetField = "count_reset=true"
 
+// forceField is the field with which a person accepts that applications may lose their access.
+const forceField = "force=true"
+
 // skipVerifyField is the field with which a write stores a password that the engine verifies later.
 const skipVerifyField = "verify_connection=false"
 
@@ -140,6 +143,10 @@ func (t messageInput) progressCommand() action {
 	if t.Integration.Directory != "" {
 		return t.checkCommand()
 	}
+	return t.statusCommand()
+}
+
+func (t messageInput) statusCommand() action {
 	return unclassifiedAction(t.Mount.Read("status/" + t.Integration.Name))
 }
 
@@ -147,9 +154,14 @@ func rotateCommand(s account.Snapshot) action {
 	return action{kind: rotateAction, command: s.Mount.Write("rotate/" + s.Integration.Name)}
 }
 
-// retireCommand returns the action that removes the password, unless an application has read it meanwhile.
+// retireCommand returns the action that removes the password, unless an application has read it meanwhile. If the password has recent
+// readers, the command overrides them, so the advice must say that they lose it.
 func (t messageInput) retireCommand() action {
-	return action{kind: retireAction, command: t.Mount.Write("retire/" + t.Integration.Name)}
+	var fields []string
+	if account.InUse(t.Usage.PasswordReadAt, t.now) {
+		fields = append(fields, forceField)
+	}
+	return action{kind: retireAction, command: t.Mount.Write("retire/"+t.Integration.Name, fields...)}
 }
 
 func (t messageInput) readDirectoryCommand() action {

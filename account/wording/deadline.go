@@ -54,9 +54,8 @@ func (t messageInput) passwordLoginsEnded() diagnosis {
 	cause := t.loginRejectedClause() + ", but accepts its token"
 	d := t.withChangedElsewhereRepair(because(cause + t.passwordRefusalCauseClause()).note(t.migrationNote()))
 	if t.PastPasswordLoginsEnd(t.now) || t.newPasswordRefused() {
-		d = because(cause+", so Oracle has probably ended password logins here.").
-			do("Let applications read "+t.tokenPath()+", then retire the password. "+
-				"If other passwords still work, follow the runbook instead.", t.retireCommand())
+		d = t.withMoveToTokensRepair(because(cause + ", so Oracle has probably ended password logins here."))
+		d.step += " If other passwords still work, follow the runbook instead."
 		if !triesAgain && account.InUse(t.Usage.PasswordReadAt, t.now) {
 			d = t.withReleaseAlternative(d)
 		}
@@ -67,6 +66,19 @@ func (t messageInput) passwordLoginsEnded() diagnosis {
 		d = d.note(fmt.Sprintf("A lock looks the same, so the engine tries the password once more on %s.", clock.Stamp(due)))
 	}
 	return d.note(t.tryKnownPasswordsNote(false))
+}
+
+// withMoveToTokensRepair returns d with the next step away from a password that Oracle no longer accepts. Its action retires the password
+// only once applications read tokens, because retire/ refuses before that, and because the status is ok afterwards.
+func (t messageInput) withMoveToTokensRepair(d diagnosis) diagnosis {
+	move := "Let applications read " + t.tokenPath()
+	switch {
+	case t.passwordUnused:
+		return d.do(move+", then retire the password.", t.retireCommand())
+	case t.ReadersLeftRefusedPassword(t.now):
+		return d.do(move+", then retire the password, which its earlier readers lose for good.", t.retireCommand())
+	}
+	return d.do(move+", and run the command, which shows the next step.", t.statusCommand()).note(t.migrationNote())
 }
 
 // passwordRefusalCauseClause returns the end of a sentence that says why Oracle may refuse only the password before password_end_date.
@@ -103,7 +115,8 @@ func (t messageInput) tokenPath() string { return t.Mount.Path("token/" + t.Inte
 
 // migrationNote returns the advice to use tokens in place of the password.
 func (t messageInput) migrationNote() string {
-	return offerCommandText("If Oracle has ended password logins, let applications read "+t.tokenPath()+"; when they do", t.retireCommand())
+	return offerCommandText("If Oracle has ended password logins, let applications read "+t.tokenPath()+
+		"; when none needs the password any more", t.retireCommand())
 }
 
 // newPasswordRefused reports whether Oracle refused at least two different passwords, or a password that the engine has just set.

@@ -59,7 +59,7 @@ func inputFor(s account.Snapshot, v account.Verdict, now time.Time) messageInput
 // diagnoseWithSafeRepair returns the diagnosis for the verdict's reason. It replaces a repair whose login the guard would deny or Oracle
 // would refuse, and recommends tokens where they make the password unnecessary.
 func (t messageInput) diagnoseWithSafeRepair() diagnosis {
-	d := t.diagnoseReason()
+	d := t.withRetirementAlternative(t.diagnoseReason())
 	repaired := t.withActionThatSends(t.withoutFutileLogin(t.withNearLockoutRepair(d)))
 	if t.prefersRetirement() {
 		return t.withRetirementRepair(d).note(t.repairInsteadOfRetireNote(repaired))

@@ -16,7 +16,7 @@ func TestAdviceDoesNotNameLockThatHasEnded(t *testing.T) {
 	t.Parallel()
 	s, now := accounttest.EndedLock(lockout.Ledger{})
 	accounttest.WithToken()(&s)
-	s.Usage.TokenReadAt = now
+	s.Usage.TokenReads = accounttest.OneRead(now)
 	if v := wording.Explain(s, now); v.Reason != account.ReasonPasswordTrouble || strings.Contains(v.Message, "is locked") {
 		t.Errorf("got %s: %s", v.Reason, v.Message)
 	}

@@ -54,7 +54,7 @@ func TestEarlierOfTwoProblemsIsShownAndNamesLaterWarning(t *testing.T) {
 	now := accounttest.Start.Add(account.Day)
 	tokens := func(read time.Time, change func(*account.Record)) accounttest.Change {
 		return func(s *account.Snapshot) {
-			s.Usage.TokenReadAt = read
+			s.Usage.TokenReads = accounttest.OneRead(read)
 			change(&s.Token.Record)
 		}
 	}

@@ -23,6 +23,10 @@ func (t messageInput) impactText() string {
 		return ""
 	}
 
+	if v.Severity == account.SeverityCritical && t.aboutBrokenUnusedPassword() {
+		return "Applications with their own copy of the password cannot log in."
+	}
+
 	switch v.Reason { //nolint:exhaustive // the state describes the others
 	case account.ReasonDisabledInVault:
 		return "Applications get no credential."
@@ -40,7 +44,7 @@ func (t messageInput) impactText() string {
 	case account.ReasonModuleForbidden, account.ReasonModuleNotFound, account.ReasonModuleError:
 		return "Applications can log in, but may miss data."
 	case account.ReasonPasswordLoginsEnded:
-		return "Applications that read the password cannot log in."
+		return "Applications that send the password cannot log in."
 	case account.ReasonPasswordTrouble:
 		return "Applications still work, because they read only tokens."
 	case account.ReasonTokenTrouble:
@@ -64,7 +68,7 @@ func (t messageInput) impactText() string {
 	switch v.LoginKind {
 	case account.LoginByPassword:
 		if t.Token != nil && v.Reason != account.ReasonLocked && v.Reason != account.ReasonInactive {
-			return "Applications that read the password cannot log in."
+			return "Applications that send the password cannot log in."
 		}
 	case account.LoginBySigner:
 		return "Applications that read tokens cannot log in."

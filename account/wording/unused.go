@@ -11,14 +11,29 @@ import (
 
 // brokenUnusedPassword returns the diagnosis for a password that does not work, and that applications no longer read.
 func (t messageInput) brokenUnusedPassword() diagnosis {
-	return inputFor(t.Snapshot, account.PasswordVerdict(t.Snapshot, t.now), t.now).diagnoseReason().
-		note(offerCommandText("If no application needs the password any more", t.retireCommand()))
+	return inputFor(t.Snapshot, account.PasswordVerdict(t.Snapshot, t.now), t.now).diagnoseReason()
+}
+
+// aboutBrokenUnusedPassword reports whether the verdict is about such a password, as a warning or, until the move to tokens is proved, as
+// a critical problem.
+func (t messageInput) aboutBrokenUnusedPassword() bool {
+	critical := t.verdict.Severity == account.SeverityCritical && t.passwordUnused && !t.Integration.Disabled
+	return t.verdict.Reason == account.ReasonPasswordTrouble || (critical && t.OnlyUnusedPasswordFails(t.now))
 }
 
 // prefersRetirement reports whether removing the password is the repair.
 func (t messageInput) prefersRetirement() bool {
-	endsWithPassword := []account.Reason{account.ReasonExpiring, account.ReasonPastMaxAge, account.ReasonPasswordTrouble, account.ReasonPasswordLoginsEnded}
-	return slices.Contains(endsWithPassword, t.verdict.Reason) && t.RetirementReadiness(t.now) == account.RetirementAdvised
+	endsWithPassword := []account.Reason{account.ReasonExpiring, account.ReasonPastMaxAge, account.ReasonPasswordLoginsEnded}
+	return (slices.Contains(endsWithPassword, t.verdict.Reason) || t.aboutBrokenUnusedPassword()) && t.AdvisesRetirement(t.now)
+}
+
+// withRetirementAlternative returns d with the removal of a broken, unused password as another repair. The advice for the end of password
+// logins has its own offer.
+func (t messageInput) withRetirementAlternative(d diagnosis) diagnosis {
+	if !t.aboutBrokenUnusedPassword() || t.verdict.Reason == account.ReasonPasswordLoginsEnded {
+		return d
+	}
+	return d.note(offerCommandText("If no application needs the password any more", t.retireCommand()))
 }
 
 // withRetirementRepair returns d with the removal of the password in place of every other repair.

@@ -37,7 +37,7 @@ func TestReportTooLargeForAuditDeviceIsExplained(t *testing.T) {
 			integrations[n] = map[string]any{"name": "gl-prod", "state": "ok"}
 		}
 
-		report := map[string]any{"api_level": 1, "revision": "A-1", "integrations": integrations}
+		report := map[string]any{"api_level": 99, "revision": "A-1", "integrations": integrations}
 		if _, err := client.Logical().WriteWithContext(t.Context(), mount+"/report", report); err != nil {
 			t.Fatal(err)
 		}

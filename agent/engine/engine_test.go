@@ -107,10 +107,10 @@ func respond(status int, body string) http.HandlerFunc {
 	}
 }
 
-const statusAnswer = `{"data":{"api_level":1,"state":"ok","severity":"ok","event_seq":9007199254740993,"days_until_expiry":31},"warnings":["held: no login"]}`
+const statusAnswer = `{"data":{"api_level":99,"state":"ok","severity":"ok","event_seq":9007199254740993,"days_until_expiry":31},"warnings":["held: no login"]}`
 
 func TestRequestsAndResponses(t *testing.T) {
-	report := respond(200, `{"data":{"api_level":1,"revision":"A-1","full":true,`+
+	report := respond(200, `{"data":{"api_level":99,"revision":"A-1","full":true,`+
 		`"integrations":[{"name":"gl-prod","state":"ok","event_seq":9007199254740993}],"counts":{"ok":1}}}`)
 	progress := respond(200, `{"data":{"due":7,"remaining":2,"results":[{"name":"gl-prod","action":"check"}]}}`)
 	cases := map[string]struct {

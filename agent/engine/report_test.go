@@ -47,7 +47,7 @@ func pagedReport(t *testing.T, integrations, most int) http.HandlerFunc {
 			unaudited(w, r)
 			return
 		}
-		fmt.Fprintf(w, `{"data":{"api_level":1,"revision":"A-1","full":true,"counts":{"ok":%d},"integrations":[%s]}}`, integrations, strings.Join(rows, ","))
+		fmt.Fprintf(w, `{"data":{"api_level":99,"revision":"A-1","full":true,"counts":{"ok":%d},"integrations":[%s]}}`, integrations, strings.Join(rows, ","))
 	}
 }
 

@@ -81,7 +81,7 @@ func TestEngineReportIsParsedAtEachMigrationStep(t *testing.T) {
 
 	m.Patch("integrations/gl", map[string]any{"disabled": true, "owner": "Treasury"})
 	known, step = report()
-	if step != estate.StepEnable || known.Statuses[0].Owner != "Treasury" || known.Statuses[0].Usage.ReadsTrackedSince == nil {
+	if step != estate.StepEnable || known.Statuses[0].Owner != "Treasury" || known.Statuses[0].Usage.ProcessTrackedSince == nil {
 		t.Errorf("disabled: %s, %+v", step, known)
 	}
 }

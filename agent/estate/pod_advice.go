@@ -155,7 +155,7 @@ func refusalAdvice(reason account.Reason, first Symptom, released bool) (wording
 		}, true
 	case account.ReasonPasswordLoginsEnded:
 		return wording.Advice{
-			Message: "Applications that read passwords cannot log in. Oracle rejects the passwords of several users of this pod, but accepts " +
+			Message: "Applications that send passwords cannot log in. Oracle rejects the passwords of several users of this pod, but accepts " +
 				"their tokens, so it may have ended password logins. Let applications read tokens." + seeStatusAdvice,
 			RepairCommand: show,
 		}, true

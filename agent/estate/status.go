@@ -85,6 +85,7 @@ type Status struct {
 	FailingDomainURL  string     `json:"failing_url"`               // the URL of the client's identity domain, if the last check failed there
 
 	PasswordUnused           bool `json:"password_unused"`                // applications have read only tokens in the last 35 days
+	TokenMoveProved          bool `json:"token_move_proved"`              // they have done so throughout those days, also if the password was removed
 	PasswordLoginsMaybeEnded bool `json:"password_logins_may_have_ended"` // Oracle may reject the user because it has ended password logins
 
 	// Retirement says whether the password can be retired. It is empty unless the integration has both a password and a signer.

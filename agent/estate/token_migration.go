@@ -1,7 +1,6 @@
 package estate
 
 import (
-	"cmp"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -21,12 +20,14 @@ type TokenAccessStatus struct {
 	CertificateExpiry *time.Time `json:"certificate_expiry_time"`
 }
 
-// PasswordUsage describes the reads of an integration's password.
+// PasswordUsage describes the reads of an integration's password, and of the tokens that replace it.
 type PasswordUsage struct {
-	ProcessTrackedSince *time.Time       `json:"since"`                // when the plugin process started counting reads
-	ReadsTrackedSince   *time.Time       `json:"password_reads_since"` // when counting started, kept across restarts; nil until then
+	ProcessTrackedSince *time.Time       `json:"since"` // when the plugin process started counting reads
 	LastRead            *time.Time       `json:"password_last_read_time"`
 	Readers             []PasswordReader `json:"password_readers"` // the latest first, at most 20
+
+	TokensReadSince *time.Time `json:"token_reads_since"`
+	LastTokenRead   *time.Time `json:"token_last_read_time"`
 }
 
 // PasswordReader is a Vault client that has read a password.
@@ -47,25 +48,18 @@ func (u PasswordUsage) RecentReaders(now time.Time) []PasswordReader {
 	return recent
 }
 
-// HistoryTooShort reports whether reads were recorded for less than account.UsageWindow.
-func (u PasswordUsage) HistoryTooShort(now time.Time) bool {
-	return u.ReadsTrackedSince == nil || account.UsageHistoryTooShort(*u.ReadsTrackedSince, now)
-}
-
-// WaitEndsAt returns when the password will have gone unread for account.UsageWindow, if nobody reads it again. It returns zero if no
-// reads are recorded yet.
-func (u PasswordUsage) WaitEndsAt() time.Time {
-	since := cmp.Or(u.LastRead, u.ReadsTrackedSince)
-	if since == nil {
-		return time.Time{}
+// ToAccount returns the times of the reads for the decisions of package account.
+func (u PasswordUsage) ToAccount() account.Usage {
+	return account.Usage{
+		PasswordReadAt: orZero(u.LastRead),
+		TokenReads:     account.ReadSeries{First: orZero(u.TokensReadSince), Last: orZero(u.LastTokenRead)},
 	}
-	return since.Add(account.UsageWindow)
 }
 
 // AppsMayNeedPassword reports whether applications may depend on the integration's password. One that is not read from Vault may have copies,
-// so it counts as needed until applications read tokens.
+// so it counts as needed until the move to tokens is proved.
 func (s Status) AppsMayNeedPassword() bool {
-	return s.Access != account.AccessToken && !s.PasswordUnused
+	return s.Access != account.AccessToken && !s.TokenMoveProved
 }
 
 // MigrationStep is the next action in an integration's migration from a password to tokens.
@@ -79,9 +73,9 @@ const (
 	StepVerify  MigrationStep = "verify"        // no check has tested the token yet, or the pod is unreachable
 	StepReaders MigrationStep = "readers"       // the token works, but clients still read the password
 	StepMove    MigrationStep = "tokens_unread" // the token works, but nobody reads it, so the application may have a copy of the password
-	StepWait    MigrationStep = "wait"          // no password read is known, but reads have been tracked for less than account.UsageWindow
+	StepWait    MigrationStep = "wait"          // the password is unused, but the move to tokens is not proved yet
 	StepRemove  MigrationStep = "remove"        // the password is no longer read and can be removed
-	StepDone    MigrationStep = "done"          // the token works, and no password is stored
+	StepDone    MigrationStep = "done"          // the token works and has been read, and no password is stored
 )
 
 // MigrationSteps lists every step.
@@ -100,6 +94,8 @@ func (s Status) NextMigrationStep() MigrationStep {
 		return StepToken
 	case s.Token.LastSuccess == nil, s.Token.State == account.StateUnreachable:
 		return StepVerify
+	case s.Access == account.AccessToken && s.Usage.LastTokenRead == nil && !s.HasClientSecret(): // a connector requests its own tokens
+		return StepMove
 	case s.Access == account.AccessToken:
 		return StepDone
 	}

@@ -19,24 +19,27 @@ func TestNextStep(t *testing.T) {
 	}
 	refused := &estate.TokenAccessStatus{Severity: account.SeverityCritical, LastSuccess: before}
 	troubled := &estate.TokenAccessStatus{Severity: account.SeverityWarning, Reason: account.ReasonSignerTrouble, LastSuccess: before}
+	read := estate.PasswordUsage{LastTokenRead: before}
 
 	reached := map[estate.MigrationStep]bool{}
 	for name, row := range map[string]struct {
 		status estate.Status
 		want   estate.MigrationStep
 	}{
-		"no signer":                          {estate.Status{Access: account.AccessPassword}, estate.StepSigner},
-		"a token that was never tried":       {both(&estate.TokenAccessStatus{Signer: "fin"}, account.RetirementNeedsTokens), estate.StepVerify},
-		"a token that is refused":            {both(refused, account.RetirementNeedsTokens), estate.StepToken},
-		"a signer in trouble":                {both(troubled, account.RetirementNeedsTokens), estate.StepToken},
-		"the engine has seen no module open": {both(works, account.RetirementNeedsTokens), estate.StepVerify},
-		"the password was read recently":     {both(works, account.RetirementRead), estate.StepReaders},
-		"no application reads tokens":        {both(works, account.RetirementTokensUnread), estate.StepMove},
-		"reads were counted too briefly":     {both(works, account.RetirementTooEarly), estate.StepWait},
-		"the retirement is possible":         {both(works, account.RetirementPossible), estate.StepRemove},
-		"the retirement is advised":          {both(works, account.RetirementAdvised), estate.StepRemove},
-		"disabled":                           {estate.Status{Access: account.AccessToken, Token: works, Disabled: true}, estate.StepEnable},
-		"no password":                        {estate.Status{Access: account.AccessToken, Token: works}, estate.StepDone},
+		"no signer":                           {estate.Status{Access: account.AccessPassword}, estate.StepSigner},
+		"a token that was never tried":        {both(&estate.TokenAccessStatus{Signer: "fin"}, account.RetirementNeedsTokens), estate.StepVerify},
+		"a token that is refused":             {both(refused, account.RetirementNeedsTokens), estate.StepToken},
+		"a signer in trouble":                 {both(troubled, account.RetirementNeedsTokens), estate.StepToken},
+		"the engine has seen no module open":  {both(works, account.RetirementNeedsTokens), estate.StepVerify},
+		"the password was read recently":      {both(works, account.RetirementRead), estate.StepReaders},
+		"no application reads tokens":         {both(works, account.RetirementTokensUnread), estate.StepMove},
+		"the move is not proved":              {both(works, account.RetirementTooEarly), estate.StepWait},
+		"the retirement is possible":          {both(works, account.RetirementPossible), estate.StepRemove},
+		"the retirement is advised":           {both(works, account.RetirementAdvised), estate.StepRemove},
+		"disabled":                            {estate.Status{Access: account.AccessToken, Token: works, Disabled: true}, estate.StepEnable},
+		"no password":                         {estate.Status{Access: account.AccessToken, Token: works, Usage: read}, estate.StepDone},
+		"no password, and no read of a token": {estate.Status{Access: account.AccessToken, Token: works}, estate.StepMove},
+		"a client secret":                     {estate.Status{Access: account.AccessToken, Token: works, ClientID: "app"}, estate.StepDone},
 	} {
 		got := row.status.NextMigrationStep()
 		reached[got] = true

@@ -8,11 +8,12 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 // RetireOptions configure Retire.
 type RetireOptions struct {
-	Force      bool // also retire a password that was read in the last 35 days, and repeat an invalidation
+	Force      bool // also retire or invalidate a password that applications may need, and repeat an invalidation
 	Invalidate bool // also overwrite the password in Oracle with a value that is not stored anywhere
 }
 
@@ -33,17 +34,15 @@ func Retire(e *engine.Client, o RetireOptions) Action {
 			}
 			return result
 		}
-		if err != nil {
+		switch {
+		case engine.FaultOf(err).Code == usererror.PasswordNeeded:
+			return notRetired(Resultf(Skipped, "%v", err))
+		case err != nil:
 			return notRetired(Failure(err))
 		}
 
 		result := unknownResult(response.Result)
 		switch {
-		case response.Result == "recently_read":
-			return notRetired(Resultf(Skipped, "the password was read in the last 35 days: move its readers to tokens and wait, or use --force")).
-				withWarnings(warnings...)
-		case response.Result == "tokens_unread":
-			return notRetired(Resultf(Skipped, "no application has read a token in the last 35 days")).withWarnings(warnings...)
 		case response.Result == "already_retired", s.Access == account.AccessToken:
 			// The engine also answers "retired" if it only invalidated a password that was removed earlier, so test Access too.
 			result = Resultf(Unchanged, "has no password")
@@ -65,13 +64,13 @@ func Retire(e *engine.Client, o RetireOptions) Action {
 	}
 }
 
-// RetireQuestion returns the confirmation prompt for Retire. It warns about the integrations whose password reads have been recorded for less
-// than account.UsageWindow.
+// RetireQuestion returns the confirmation prompt for Retire. It warns about the integrations whose tokens have been read for less than
+// account.UsageWindow.
 func RetireQuestion(selected []estate.Status, now time.Time) string {
 	var all, brief []string
 	for _, s := range selected {
 		all = append(all, s.Name)
-		if s.Access != account.AccessToken && s.Usage.HistoryTooShort(now) {
+		if s.Access != account.AccessToken && !s.Usage.ToAccount().TokenReads.CoversWindow(now) {
 			brief = append(brief, s.Name)
 		}
 	}

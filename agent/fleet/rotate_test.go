@@ -29,7 +29,7 @@ func (v slowRotation) RoundTrip(r *http.Request) (*http.Response, error) {
 	if r.Method == http.MethodGet {
 		fields = `"rotation_phase": "idle", ` + string(v)
 	}
-	body := fmt.Sprintf(`{"data": {"api_level": 1, "state": "ok", "severity": "ok", "reason": "logged_in", %s}}`, fields)
+	body := fmt.Sprintf(`{"data": {"api_level": 99, "state": "ok", "severity": "ok", "reason": "logged_in", %s}}`, fields)
 	return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(strings.NewReader(body)), Request: r}, nil
 }
 

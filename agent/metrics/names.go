@@ -70,7 +70,7 @@ func newDescs() descs {
 		passwordRead: newFamily("credential_password_last_read_timestamp_seconds",
 			"Time of the last read of the password, updated with each check. No series if no read is known or there is no password.", "mount", "name"),
 		needsPassword: newFamily("credential_needs_password",
-			"1 if a password is stored, unless applications have read only tokens in the last 35 days. No series otherwise.", "mount", "name"),
+			"1 if a password is stored, unless applications have read only tokens for 35 days. No series otherwise.", "mount", "name"),
 		signerState: newFamily("signer_state",
 			"1 for the current state of the signer, 0 for all others. All are 0 if the agent does not know the state.", "mount", "signer", "state"),
 		signerSeverity: newFamily("signer_severity",

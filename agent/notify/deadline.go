@@ -12,7 +12,7 @@ import (
 // This file announces a mount's password_end_date, with a list of the integrations that still need a password.
 
 // unusedPasswordCaveat is appended to the message that no integration needs a password any more. It says what Vault cannot see.
-const unusedPasswordCaveat = " A password that is still stored counts as unused, because applications read tokens instead. " +
+const unusedPasswordCaveat = " Where a password is still stored, applications have read only tokens for 35 days. " +
 	"Vault cannot see copies of it, or a job that has not run lately."
 
 // deadlineKey returns the key of the incident for a mount's deadline. The key contains the date, so that a change of the date ends the

@@ -15,8 +15,13 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-func unusedPassword(s *estate.Status) { s.PasswordUnused = true }
-func onlyTokens(s *estate.Status)     { s.Access = account.AccessToken }
+// unusedPassword describes an integration whose applications have read only tokens for 35 days.
+func unusedPassword(s *estate.Status) {
+	s.PasswordUnused = true
+	s.TokenMoveProved = true
+}
+
+func onlyTokens(s *estate.Status) { s.Access = account.AccessToken }
 
 // seeDeadline is like see, for a mount whose deadline is the given time after start.
 func (o *office) seeDeadline(after, deadline time.Duration, statuses ...estate.Status) {

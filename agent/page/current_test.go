@@ -60,7 +60,7 @@ func TestLockDoesNotHideExpiry(t *testing.T) {
 
 func TestEarlierSuccessIsNotShownAsCurrent(t *testing.T) {
 	good := fixtureOf(pagetest.Mount(t, "m", nil, readyToRetire())).page(t, "/integrations/m/gl")
-	wantText(t, good, "The token works", "State OK", "HTTP 200", "before lockout")
+	wantText(t, good, "only tokens for 35 days", "State OK", "HTTP 200", "before lockout")
 	if got := highlighted(good); !slices.Equal(got, []string{"vault write m/retire/gl invalidate=true"}) {
 		t.Fatalf("without a problem, the page highlights %q", got)
 	}
@@ -69,7 +69,7 @@ func TestEarlierSuccessIsNotShownAsCurrent(t *testing.T) {
 		t.Run(string(reason), func(t *testing.T) {
 			f := fixtureOf(pagetest.Mount(t, "m", nil, readyToRetire().With(pagetest.Because(reason))))
 			page := f.page(t, "/integrations/m/gl")
-			wantAbsent(t, page, "The token works", "State OK", "HTTP 200", "retire/", "Failed in a row 0")
+			wantAbsent(t, page, "only tokens for 35 days", "State OK", "HTTP 200", "retire/", "Failed in a row 0")
 			wantAbsent(t, f.page(t, "/?step=open"), "The token works", "retire/")
 			if reason == account.ReasonLocked {
 				wantAbsent(t, page, "before lockout")

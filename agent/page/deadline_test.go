@@ -32,7 +32,7 @@ func TestPasswordDeadlineTextAndTone(t *testing.T) {
 		"past":              {pagetest.In(-3 * day24), read, "The reported deadline for password logins passed on 20 November 2026.", toneCritical},
 		"past, with copies": {pagetest.In(-3 * day24), unread, "The reported deadline for password logins passed on 20 November 2026.", toneCritical},
 		"near, and only tokens are read": {
-			pagetest.In(59 * day24), pagetest.OK("a").With(pagetest.Signed("both")).With(fields{"password_unused": true}),
+			pagetest.In(59 * day24), pagetest.OK("a").With(pagetest.Signed("both")).With(fields{"token_move_proved": true}),
 			"59 days until the reported deadline for password logins, on 21 January 2027.", toneOK,
 		},
 		"past, and all is done": {
@@ -63,7 +63,7 @@ func TestDeadlinesCountThePasswordsThatAreNeeded(t *testing.T) {
 		return pagetest.MountWith(t, path, fields{"password_end_time": pagetest.In(left)},
 			pagetest.OK("copied").With(fields{"access": "password"}),
 			pagetest.OK("read").With(pagetest.Signed("both")).With(pagetest.ReadBy("x")),
-			pagetest.OK("unused").With(pagetest.Signed("both")).With(fields{"password_unused": true}),
+			pagetest.OK("unused").With(pagetest.Signed("both")).With(fields{"token_move_proved": true}),
 			locked("moved").With(pagetest.Signed("token")))
 	}
 	f := fixtureOf(mount("far", 200*day24), mount("a", 3*day24), mount("test", -day24), mount("b", 3*day24))
@@ -93,7 +93,7 @@ func TestDeadlineLinksToThePasswordsThatItCounts(t *testing.T) {
 	near := pagetest.MountWith(t, "m", fields{"password_end_time": pagetest.In(20 * day24)},
 		withPassword("plain"),
 		pagetest.OK("copied").With(signed).With(fields{"password_retirement": "tokens_unread"}),
-		pagetest.OK("moved").With(signed).With(fields{"password_retirement": "too_early", "password_unused": true}),
+		pagetest.OK("moved").With(signed).With(fields{"password_retirement": "possible", "token_move_proved": true}),
 	)
 	f := fixtureOf(near, pagetest.MountWith(t, "later", fields{"password_end_time": pagetest.In(200 * day24)}, withPassword("other")))
 	notice := byClass(f.page(t, "/"), "notice")[0]

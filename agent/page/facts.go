@@ -1,6 +1,7 @@
 package page
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -22,7 +23,7 @@ func credentialFacts(r statusWithMount, now time.Time) factPanel {
 		return secretFacts(r, now)
 	}
 	if r.Access == account.AccessToken {
-		return newPanel("Password", fact{Term: "Stored", Text: "none: applications use tokens"}, fact{Term: "Policy", Text: r.Policy, Code: true})
+		return newPanel("Password", fact{Term: "Stored", Text: "none: Vault serves no password"}, fact{Term: "Policy", Text: r.Policy, Code: true})
 	}
 
 	e := expiryOf(r, now)
@@ -219,20 +220,44 @@ func tokenFacts(r statusWithMount, now time.Time) factPanel {
 		fact{Term: "Last accepted", At: momentOf(r.Token.LastSuccess, now)}, ends)
 }
 
-// usageFacts returns the Use panel, which counts the reads of the credential.
-func usageFacts(s statusDetails, now time.Time) factPanel {
+// usageFacts returns the Use panel, which has the reads of the password or client secret, and the last read of a token.
+func usageFacts(r statusWithMount, s statusDetails, now time.Time) factPanel {
 	if s.Usage == nil {
 		return factPanel{}
 	}
 
-	// The figures can be as old as the last check, because reading the credential does not always update the engine's status report.
-	const asOf = "as of the last check"
-	read := fact{Term: "Last read", At: momentOf(s.Usage.LastRead, now), Note: asOf}
+	var facts []fact
+	if r.Token != nil {
+		read := fact{Term: "Token last read", At: momentOf(r.Usage.LastTokenRead, now), Note: asOfLastCheck}
+		if !read.At.Known {
+			read.Text = "no read is known"
+		}
+		facts = append(facts, read)
+	}
+
+	switch {
+	case r.HasClientSecret():
+		facts = append(facts, secretReadFacts("Secret", s.Usage.LastRead, *s.Usage, now)...)
+	case r.Access != account.AccessToken:
+		facts = append(facts, secretReadFacts("Password", cmp.Or(s.Usage.LastRead, r.Usage.LastRead), *s.Usage, now)...)
+	}
+	return newPanel("Use", facts...)
+}
+
+// asOfLastCheck is the note of the figures about reads, which do not always update the engine's status report.
+const asOfLastCheck = "as of the last check"
+
+// secretReadFacts returns the facts about the reads of a password or client secret, which noun names.
+func secretReadFacts(noun string, lastRead *time.Time, stats credentialReadStats, now time.Time) []fact {
+	read := fact{Term: noun + " last read", At: momentOf(lastRead, now), Note: asOfLastCheck}
 	if !read.At.Known {
 		read.Text = "not since the engine started"
 	}
 
-	reads := fmt.Sprintf("%s by %s", count(s.Usage.ReadCount24h, "read", "reads"), count(s.Usage.ReaderCount24h, "reader", "readers"))
-	return newPanel("Use", read, fact{Term: "In 24 hours", Text: reads, Note: asOf},
-		fact{Term: "Counted since", At: momentOf(s.Usage.CountedSince, now)})
+	reads := fmt.Sprintf("%s by %s", count(stats.ReadCount24h, "read", "reads"), count(stats.ReaderCount24h, "reader", "readers"))
+	return []fact{
+		read,
+		{Term: noun + " reads in 24 hours", Text: reads, Note: asOfLastCheck},
+		{Term: "Counted since", At: momentOf(stats.CountedSince, now)},
+	}
 }

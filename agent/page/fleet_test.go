@@ -78,8 +78,8 @@ func TestStepDoneNeedsWorkingToken(t *testing.T) {
 		account.ReasonTimeout: estate.StepVerify, account.ReasonHostNotAllowed: estate.StepVerify,
 	} {
 		state, severity := reason.ShownAs()
-		f := fixtureOf(pagetest.Mount(t, "m", nil, pagetest.OK("gl").With(fields{
-			"access": "token", "token": fields{"state": state, "severity": severity, "reason": reason, "last_success_time": pagetest.In(-time.Hour)},
+		f := fixtureOf(pagetest.Mount(t, "m", nil, pagetest.OK("gl").With(pagetest.Signed("token")).With(fields{
+			"token": fields{"state": state, "severity": severity, "reason": reason, "last_success_time": pagetest.In(-time.Hour)},
 		})))
 		wantText(t, byClass(f.page(t, "/"), "steps")[0], stepLabel(want))
 		wantText(t, f.page(t, "/integrations/m/gl"), stepLabel(want), "The integration has no password.")
@@ -134,12 +134,15 @@ func TestHistoryShowsResultsAccountsAndRoles(t *testing.T) {
 	}
 }
 
-func TestInvalidationIsAdvisedUntilDone(t *testing.T) {
-	for _, invalidated := range []bool{false, true} {
-		gl := pagetest.OK("gl").With(pagetest.Signed("token")).With(fields{"directory": "d", "password_invalidated": invalidated})
+func TestInvalidationIsAdvisedFromTheProvedMoveUntilDone(t *testing.T) {
+	for _, tc := range []struct{ proved, invalidated, want bool }{{false, false, false}, {true, false, true}, {true, true, false}} {
+		gl := pagetest.OK("gl").With(pagetest.Signed("token")).
+			With(fields{"directory": "d", "token_move_proved": tc.proved, "password_invalidated": tc.invalidated})
+
 		page := fixtureOf(pagetest.Mount(t, "m", nil, gl)).page(t, "/integrations/m/gl")
-		if advised := strings.Contains(text(page), "vault write m/retire/gl invalidate=true"); advised == invalidated {
-			t.Errorf("invalidated is %t, and advised is %t", invalidated, advised)
+
+		if advised := strings.Contains(text(page), "retire/gl"); advised != tc.want {
+			t.Errorf("%+v: the invalidation is advised: %t", tc, advised)
 		}
 	}
 }

@@ -31,7 +31,7 @@ func migrationAdviceOf(r statusWithMount, now time.Time, readers int) migrationA
 	n := migrationAdvice{Step: nextMigrationStep(r), AccessKindText: accessText(r.Access), LastPasswordRead: momentOf(r.Usage.LastRead, now)}
 	n.StepLabel = stepLabel(n.Step)
 	n.Tone = stepTone(n.Step)
-	n.migrationInstruction = instructionFor(r, n.Step)
+	n.migrationInstruction = instructionFor(r, n.Step, now)
 
 	recent := r.Usage.RecentReaders(now)
 	for _, each := range recent[:min(len(recent), readers)] {
@@ -44,13 +44,9 @@ func migrationAdviceOf(r statusWithMount, now time.Time, readers int) migrationA
 		n.ClientSecretAlternative = new(secretMigrationInstruction(r))
 	case n.aboutToken():
 		n.Warnings = wording.WarningsForAgentUsers(r.Token.Warnings)
-	case n.Step == estate.StepDone && len(recent) > 0:
+	case r.Access == account.AccessToken && impliesWorkingToken(n.Step) && len(recent) > 0:
 		n.Tone = toneQuiet
-		caution := "The clients that read the password in the last 35 days no longer get one, so make sure that each has moved. "
-		if n.Action.Line != "" {
-			caution += "Only then add force=true, without which the command below does nothing. "
-		}
-		n.Message = caution + n.Message
+		n.Message = "The clients that read the password in the last 35 days no longer get one, so make sure that each has moved. " + n.Message
 	}
 	return n
 }

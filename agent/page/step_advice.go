@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
@@ -31,7 +32,7 @@ func instruct(message string, action command, g docsSection) migrationInstructio
 }
 
 // instructionFor returns what to do at a step.
-func instructionFor(r statusWithMount, step estate.MigrationStep) migrationInstruction {
+func instructionFor(r statusWithMount, step estate.MigrationStep, now time.Time) migrationInstruction {
 	tokenRepairs := docsSection{"docs/runbook/tokens.md", "A user gets no working token"}
 	applications := tokenGuide("5. Applications read token/")
 	retirement := tokenGuide("6. Retire the password")
@@ -50,17 +51,17 @@ func instructionFor(r statusWithMount, step estate.MigrationStep) migrationInstr
 	case estate.StepVerify:
 		return instruct(r.Token.Message, command{Line: cmp.Or(r.Token.RepairCommand, r.commandBuilder().Write("check/"+r.Name))}, tokenRepairs)
 	case estate.StepReaders:
-		return instruct("The token works, but the password was read in the last 35 days. "+moveApplicationAdvice(r)+waitEndText(r), command{}, applications)
+		return instruct("The token works, but the password was read in the last 35 days. "+moveApplicationAdvice(r)+waitEndText(r, now),
+			command{}, applications)
 	case estate.StepMove:
-		return instruct("The token works, but no application has read one in the last 35 days, so it probably sends its own copy of the password. "+
-			moveApplicationAdvice(r), command{}, applications)
+		return instruct(tokensUnreadText(r)+moveApplicationAdvice(r), command{}, applications)
 	case estate.StepWait:
-		return instruct("The token works and is read. No read of the password is known, but a monthly job may still need it."+waitEndText(r),
-			command{}, retirement)
+		return instruct("Tokens have been read for less than 35 days. No read of the password is known, but a monthly job or an application "+
+			"with its own copy may still need it."+waitEndText(r, now), command{}, retirement)
 	case estate.StepRemove:
 		return instruct(passwordRemovalAdvice(r), retireCommand(r), retirement)
 	case estate.StepDone:
-		return noPasswordInstruction(r)
+		return noPasswordInstruction(r, now)
 	}
 
 	return instruct("The next step is not known while the mount or the integration cannot be read.", command{},
@@ -74,17 +75,26 @@ func moveApplicationAdvice(r statusWithMount) string {
 		r.commandBuilder().Path("token/"+r.Name) + ". A proxy changes to tokens by itself."
 }
 
-// waitEndText returns the sentences that say when the password can be retired, and what to do if that is after the deadline.
-func waitEndText(r statusWithMount) string {
-	end := r.Usage.WaitEndsAt()
+// tokensUnreadText returns the sentence about a token that works, but that nobody reads.
+func tokensUnreadText(r statusWithMount) string {
+	if r.Access == account.AccessToken {
+		return "The token works, and Vault stores no password. But no application has read a token yet, so one may still send its own copy " +
+			"of a password. "
+	}
+	return "The token works, but no application has read one in the last 35 days, so it probably sends its own copy of the password. "
+}
+
+// waitEndText returns the sentences that say when the move to tokens will be proved, and what to do if that is after the deadline.
+func waitEndText(r statusWithMount, now time.Time) string {
+	end := r.Usage.ToAccount().MoveProvedAt(now)
 	if end.IsZero() {
-		return ""
+		end = now.Add(account.UsageWindow)
 	}
 
-	text := " Unless the password is read before then, the wait ends on " + end.UTC().Format(estate.DateLayout) + "."
+	text := " If applications read only tokens from now on, the wait ends on " + end.UTC().Format(estate.DateLayout) + "."
 	if deadline := r.mount.PasswordLoginDeadline; deadline != nil && deadline.Before(end) {
 		text += " That is after the reported deadline of " + deadline.UTC().Format(estate.DateLayout) + ", so find every job that still " +
-			"uses the password now, and move it. When none is left, you can retire the password sooner with force=true."
+			"uses the password now, and move it. When none is left, the guide shows how to remove the password sooner."
 	}
 	return text
 }
@@ -145,7 +155,7 @@ func secretMigrationInstruction(r statusWithMount) migrationInstruction {
 
 // passwordRemovalAdvice returns the advice for a password that is no longer read.
 func passwordRemovalAdvice(r statusWithMount) string {
-	text := "The token works and is read, and the password has not been read for 35 days. " +
+	text := "Applications have read only tokens for 35 days. " +
 		"Unless an application keeps a copy, or a quarterly or yearly job needs it, remove it"
 	if r.Standby != nil {
 		text = "Removing the passwords ends the pair, and keeps the user " + r.Username + ". " + text
@@ -164,7 +174,7 @@ func retireCommand(r statusWithMount) command {
 }
 
 // noPasswordInstruction returns what is left to do in Oracle for an integration without a password.
-func noPasswordInstruction(r statusWithMount) migrationInstruction {
+func noPasswordInstruction(r statusWithMount, now time.Time) migrationInstruction {
 	const (
 		done   = "The token works, and Vault stores no password. "
 		copies = "Vault cannot see an application that still sends a copy. "
@@ -179,9 +189,20 @@ func noPasswordInstruction(r statusWithMount) migrationInstruction {
 		return instruct(done+"The integration has a client secret.", command{}, docsSection{"docs/client-secret.md", "Store a new secret"})
 	case r.PasswordInvalidated:
 		return instruct(done+"The old password no longer works in Oracle.", command{}, retirement)
+	case r.Directory != "" && !r.TokenMoveProved:
+		return instruct(done+"An old password may still work in Oracle. "+copies+"So wait before you invalidate it."+
+			invalidationWaitText(r, now), command{}, retirement)
 	case r.Directory != "":
 		return instruct(done+"An old password may still work in Oracle. "+copies+"When none does, replace it with one that nobody knows:",
 			retireCommand(r), retirement)
 	}
 	return instruct(done+"An old password works in Oracle until it expires or you reset it in Fusion. "+strings.TrimSpace(copies), command{}, retirement)
+}
+
+// invalidationWaitText returns the sentence that says from when the engine invalidates a removed password.
+func invalidationWaitText(r statusWithMount, now time.Time) string {
+	if at := r.Usage.ToAccount().MoveProvedAt(now); !at.IsZero() {
+		return " If applications go on reading tokens, this page shows the command from " + at.UTC().Format(estate.DateLayout) + "."
+	}
+	return " This page shows the command when applications have read tokens for 35 days."
 }

@@ -70,11 +70,32 @@ func TestDoneStandsBesideRecentReaders(t *testing.T) {
 	f := fixtureOf(pagetest.Mount(t, "m", nil, done))
 
 	wantText(t, nextStep(t, nil, done), "Done", "payables-job")
-	wantText(t, nextStep(t, nil, done.With(fields{"directory": "d"})), "add force=true", "retire/gl invalidate=true")
+	wantText(t, nextStep(t, nil, done.With(fields{"directory": "d"})), "28 December 2026")
+	wantAbsent(t, nextStep(t, nil, done.With(fields{"directory": "d"})), "retire/")
 	wantText(t, byClass(f.page(t, "/"), "move")[0], "Done", "payables-job")
 
 	link := indexViewOf(f.Snapshot()).Migration.Readers[0].FilteredListLink
 	wantText(t, byClass(f.page(t, "/"+strings.TrimSuffix(link, "#integrations")), "onward")[0], "Done", "payables-job")
+}
+
+func TestDoneNeedsAReadOfAToken(t *testing.T) {
+	unread := pagetest.OK("gl").With(pagetest.Signed("token")).With(fields{"directory": "d", "usage": fields{"since": pagetest.In(-day24)}})
+
+	step := nextStep(t, nil, unread)
+
+	wantText(t, step, "Move the application to tokens", "m/token/gl")
+	wantAbsent(t, step, "Done", "retire/")
+}
+
+func TestUseShowsTheTokenBesideThePassword(t *testing.T) {
+	page := func(status fields) *html.Node {
+		return fixtureOf(pagetest.Mount(t, "m", nil, pagetest.OK("gl").With(status))).page(t, "/integrations/m/gl")
+	}
+
+	wantText(t, page(pagetest.Signed("both").With(pagetest.ReadBy("job"))),
+		"Token last read 23 Nov 2026, 09:36", "Password last read 23 Nov 2026, 08:41", "Password reads in 24 hours 23 reads")
+	wantAbsent(t, page(pagetest.Signed("token")), "Password last read")
+	wantAbsent(t, page(pagetest.ReadBy("job")), "Token last read")
 }
 
 func TestEveryStepNamesASectionOfTheManual(t *testing.T) {
@@ -93,7 +114,7 @@ func TestEveryStepNamesASectionOfTheManual(t *testing.T) {
 			r := statusWithMount{&status, &estate.Mount{Path: "m", Signers: signers}}
 			all = append(all, secretMigrationInstruction(r))
 			for _, step := range displayedMigrationSteps() {
-				all = append(all, instructionFor(r, step))
+				all = append(all, instructionFor(r, step, pagetest.Now()))
 			}
 		}
 	}
@@ -118,16 +139,18 @@ func TestMovingTheApplicationHasNoCommand(t *testing.T) {
 
 func TestWaitNamesItsEndAndTheDeadline(t *testing.T) {
 	signed := pagetest.OK("gl").With(pagetest.Signed("both"))
-	waiting := signed.With(fields{"password_retirement": "too_early", "usage": fields{"password_reads_since": pagetest.In(-day24)}})
+	waiting := signed.With(fields{"password_retirement": "too_early", "usage": fields{
+		"token_reads_since": pagetest.In(-day24), "token_last_read_time": pagetest.In(-time.Hour),
+	}})
 	step := func(status fields, deadline time.Duration) *html.Node {
 		mount := pagetest.MountWith(t, "m", fields{"password_end_time": pagetest.In(deadline)}, status)
 		return byClass(fixtureOf(mount).page(t, "/integrations/m/gl"), "onward")[0]
 	}
 
-	wantText(t, step(waiting, 20*day24), "27 December 2026", "13 December 2026", "force=true")
-	wantText(t, step(signed.With(pagetest.ReadBy("job")), 20*day24), "28 December 2026", "13 December 2026", "force=true")
+	wantText(t, step(waiting, 20*day24), "27 December 2026", "13 December 2026")
+	wantText(t, step(signed.With(pagetest.ReadBy("job")), 20*day24), "28 December 2026", "13 December 2026")
 	wantText(t, step(waiting, 60*day24), "27 December 2026")
-	wantAbsent(t, step(waiting, 60*day24), "force=true")
+	wantAbsent(t, step(waiting, 60*day24), "deadline")
 }
 
 func TestSignerIsOfferedOnlyIfItsTokenCanWork(t *testing.T) {

@@ -156,8 +156,8 @@ func stepLines(counts map[estate.MigrationStep]int, q query) []migrationStepLine
 		estate.StepToken:   "The identity domain issues no token, or the pod rejects it.",
 		estate.StepReaders: "The token works, but the password was read in the last 35 days.",
 		estate.StepMove:    "The token works, but no application has read one in the last 35 days.",
-		estate.StepWait:    "The token works, but reads of the password have been counted for less than 35 days.",
-		estate.StepRemove:  "The token works, and nobody has read the password for 35 days.",
+		estate.StepWait:    "The token works, but tokens have been read for less than 35 days.",
+		estate.StepRemove:  "Applications have read only tokens for 35 days.",
 		estate.StepDone:    "The token works, and Vault stores no password.",
 	}
 

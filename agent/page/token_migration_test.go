@@ -157,7 +157,7 @@ func TestIntegrationWithoutPasswordHasNoExpiry(t *testing.T) {
 		t.Errorf("%d are without a date", v.Expiries.NoDate)
 	}
 	page := text(moving(t).page(t, "/integrations/oracle-financials/f-done"))
-	for _, part := range []string{"The integration has no password.", "none: applications use tokens", "Signer fin", "Access: token."} {
+	for _, part := range []string{"The integration has no password.", "none: Vault serves no password", "Signer fin", "Access: token."} {
 		if !strings.Contains(page, part) {
 			t.Errorf("its page is without %q", part)
 		}

@@ -23,9 +23,11 @@ Oracle still accepts a password that was only removed from Vault. With --invalid
 sets a password in Oracle that nobody knows, and verifies the change with one login. It does the
 same for former standby accounts. This needs a directory.
 
-You can also use --invalidate later, when the password is already removed. The integration's tokens
-then need not work. To invalidate a password a second time, add --force.` + operatorHelp,
-		Example: `  oracle-financials-agent retire --signer fin --invalidate --dry-run
+An application that still sends its own copy would then lock the account. So with --invalidate, the
+command skips an integration until its applications have read only tokens for 35 days. Remove the
+password first, and run the command again with --invalidate after that time. The integration's
+tokens then need not work. To invalidate a password sooner or a second time, add --force.` + operatorHelp,
+		Example: `  oracle-financials-agent retire --signer fin --dry-run
   oracle-financials-agent retire --signer fin --invalidate --yes`,
 		Args: selectionArgs(&selection),
 		RunE: s.onSelection(&selection, nil, func(ctx context.Context, c *connection, t targets) ([]fleet.Result, error) {
@@ -38,7 +40,7 @@ then need not work. To invalidate a password a second time, add --force.` + oper
 
 	s.selectionFlags(cmd, &selection)
 	s.confirmFlags(cmd)
-	cmd.Flags().BoolVar(&options.Force, "force", false, "also remove passwords that applications may still need, and repeat an invalidation")
+	cmd.Flags().BoolVar(&options.Force, "force", false, "also end passwords that applications may still need, and repeat an invalidation")
 	cmd.Flags().BoolVar(&options.Invalidate, "invalidate", false, "also set passwords in Oracle that nobody knows")
 	return cmd
 }

@@ -80,7 +80,7 @@ type cachedRecordEntry struct {
 	TokenRecord   *account.Record // the results of token checks, or nil
 	// passwordReaders lists the clients that had read the password when the record was last stored.
 	passwordReaders    []PasswordReader
-	tokenReadAt        time.Time // when a token was last read, as of the last stored record
+	tokenReads         account.ReadSeries // as of the last stored record
 	ReadsRecordedSince time.Time
 	Roles              account.Roles
 	RecentEvents       account.History // the latest events, which have not been moved to the history entry yet
@@ -149,7 +149,7 @@ func (c *Cache) snapshotOf(name string, k CachedIntegration) account.Snapshot {
 		snapshot.DirectoryPasswordExpiry = policy.ExpiryTimes(directory.PasswordSetTime)
 		snapshot.DirectoryModifiedAt = clock.Later(directory.Modified, policy.Modified)
 	}
-	if snapshot.AccessKind() == account.AccessBoth {
+	if snapshot.Token != nil {
 		snapshot.Usage = c.credentialReads.lastReads(name, k.cachedRecordEntry)
 	}
 	return snapshot

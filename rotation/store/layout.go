@@ -146,7 +146,8 @@ type recordEntry struct {
 	Token              *account.Record  `json:"token,omitzero"` // the results of token checks
 	PasswordReaders    []PasswordReader `json:"password_readers,omitempty"`
 	TokenReadAt        time.Time        `json:"token_read,omitzero"`
-	ReadsRecordedSince time.Time        `json:"reads_since,omitzero"` // when the engine began to record who reads the password
+	TokensReadSince    time.Time        `json:"tokens_since,omitzero"` // the first read of the series that ends at TokenReadAt
+	ReadsRecordedSince time.Time        `json:"reads_since,omitzero"`  // when the engine began to record who reads the password
 	Roles              account.Roles    `json:"roles,omitzero"`
 	// RecentEvents holds the latest history events. They are kept here so that one write stores both the events and their sequence counter,
 	// Record.ReportedState.Seq. Earlier releases stored all events in historyEntry.
@@ -160,7 +161,7 @@ func (e recordEntry) results() cachedRecordEntry {
 		standbyRecord:      e.Standby,
 		TokenRecord:        e.Token,
 		passwordReaders:    e.PasswordReaders,
-		tokenReadAt:        e.TokenReadAt,
+		tokenReads:         account.ReadSeries{First: e.TokensReadSince, Last: e.TokenReadAt},
 		RecentEvents:       recent,
 		ReadsRecordedSince: e.ReadsRecordedSince,
 		Roles:              e.Roles,

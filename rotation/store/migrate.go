@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -17,6 +18,8 @@ func migrate(entry storedStruct) {
 		migrateIntegration(e)
 	case *DirectoryEntry:
 		migrateDirectory(e)
+	case *recordEntry:
+		migrateRecord(e)
 	}
 }
 
@@ -62,5 +65,12 @@ func migrateDirectory(e *DirectoryEntry) {
 	// A client secret had no age. It is only known that it was there at the last write.
 	if e.Kind == oracle.IdentityDomain && e.SecretAge.FirstStoredAt.IsZero() {
 		e.SecretAge = account.AuditAge{FirstStoredAt: e.Modified, Source: SetAssumed}
+	}
+}
+
+func migrateRecord(e *recordEntry) {
+	// Only the last read of a token was stored. Its series counts from the start of the recording, so that an upgrade undoes no finished move.
+	if e.TokensReadSince.IsZero() && !e.TokenReadAt.IsZero() {
+		e.TokensReadSince = clock.Earlier(cmp.Or(e.ReadsRecordedSince, e.TokenReadAt), e.TokenReadAt)
 	}
 }

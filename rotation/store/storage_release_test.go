@@ -295,11 +295,11 @@ func TestReleasedReadsSurviveUpgrade(t *testing.T) {
 func checkReads(t *testing.T, file string) {
 	t.Helper()
 	for name, want := range map[string]struct {
-		readers, retirement, severity string
-		unused                        any
+		readers, severity string
+		unused            any
 	}{
-		"tokenread":    {"", "would_retire", "warning", true},
-		"passwordread": {"approle-payroll entity-7, 2 days ago", "recently_read", "critical", nil},
+		"tokenread":    {"", "warning", true},
+		"passwordread": {"approle-payroll entity-7, 2 days ago", "critical", nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -316,10 +316,13 @@ func checkReads(t *testing.T, file string) {
 				if days != 40 || readers != want.readers {
 					t.Errorf("%s: %d days of reads by %q, want 40 days by %q", what, days, readers, want.readers)
 				}
-				mounttest.AssertFields(t, what, status, map[string]any{"password_unused": want.unused})
+				mounttest.AssertFields(t, what, status, map[string]any{"password_unused": want.unused, "token_move_proved": want.unused})
 			}
-			retirement := m.Put("retire/"+name, map[string]any{"dry_run": true}).Data
-			mounttest.AssertFields(t, "the retirement", retirement, map[string]any{"result": want.retirement})
+			if dryRun := map[string]any{"dry_run": true}; want.unused == nil {
+				m.RefusedAs(usererror.PasswordNeeded, logical.UpdateOperation, "retire/"+name, dryRun)
+			} else {
+				mounttest.AssertFields(t, "the retirement", m.Put("retire/"+name, dryRun).Data, map[string]any{"result": "would_retire"})
+			}
 
 			// A rejected password is a warning if applications read nothing but tokens. The login of gl rules out the end of password
 			// logins, whatever today's date is.
@@ -494,6 +497,9 @@ func checkMovesToTokens(t *testing.T, file string) {
 		if !m.OracleAccepts(m.Read("token/" + name)) {
 			t.Errorf("an application that reads token/%s cannot log in", name)
 		}
+
+		// The reads of fresh count from the start of their recording. That commit has erased those of removed.
+		m.RefusedAs(usererror.PasswordNeeded, logical.UpdateOperation, "retire/"+name, map[string]any{"invalidate": true})
 	}
 }
 

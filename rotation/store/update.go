@@ -303,10 +303,12 @@ func (tx *EntryWriter) writeRecords(ctx context.Context, before, after account.S
 		}
 	}
 
+	tokenReads := s.cache.credentialReads.lastReads(name, cached.cachedRecordEntry).TokenReads
 	entry := recordEntry{
 		Record:             after.Record,
 		PasswordReaders:    s.cache.PasswordReaders(name),
-		TokenReadAt:        after.Usage.TokenReadAt,
+		TokenReadAt:        tokenReads.Last,
+		TokensReadSince:    tokenReads.First,
 		RecentEvents:       recent.Events,
 		ReadsRecordedSince: cmp.Or(cached.ReadsRecordedSince, change.At),
 		Roles:              roles,

@@ -61,16 +61,21 @@ func (c *Cache) RecentReaders(name string, now time.Time) (names []string) {
 	return names
 }
 
-// HasUnsavedRead reports whether the time of the last password read needs to be stored, because the stored time is over a day behind.
-// Otherwise the password could look unused after a restart, and an operator could retire it while a monthly job still needs it. The result
-// is always false for an integration without a signer, whose password cannot be retired.
+// HasUnsavedRead reports whether the time of the last read of the password or of a token needs to be stored, because the stored time is over
+// a day behind. Otherwise the password could look unused after a restart, and an operator could retire it while a monthly job still needs
+// it, or a move to tokens could have to be proved again. The result is always false for an integration without a signer.
 func (c *Cache) HasUnsavedRead(name string) bool {
 	cached, _ := c.Integration(name)
-	var stored time.Time
-	if len(cached.passwordReaders) > 0 {
-		stored = cached.passwordReaders[0].LastReadAt
+	if cached.Entry.Signer == "" {
+		return false
 	}
-	return cached.Entry.Signer != "" && c.credentialReads.lastReads(name, cached.cachedRecordEntry).PasswordReadAt.Sub(stored) > account.Day
+
+	var passwordReadAt time.Time
+	if len(cached.passwordReaders) > 0 {
+		passwordReadAt = cached.passwordReaders[0].LastReadAt
+	}
+	last := c.credentialReads.lastReads(name, cached.cachedRecordEntry)
+	return last.PasswordReadAt.Sub(passwordReadAt) > account.Day || last.TokenReads.Last.Sub(cached.tokenReads.Last) > account.Day
 }
 
 // mergedReaders merges the stored readers with those in memory.
@@ -107,7 +112,7 @@ type readTracker struct {
 type integrationReads struct {
 	lastNonTokenRead        time.Time          // the last read of a password or a client secret
 	lastPasswordReadAt      time.Time          // the last read of a password
-	lastTokenRequestAt      time.Time          // the last request for a token
+	tokenRequests           account.ReadSeries // the latest series of requests for a token
 	lastPasswordStateReadAt time.Time          // the last read that asked for the password state
 	servedTTLByVersion      [2]servedTTLExpiry // for the last two credential versions, indexed by version%2
 	hours                   []hourOfReads      // unsorted; only hours with reads
@@ -170,14 +175,15 @@ func (t *readTracker) recordTokenRead(name string, now time.Time) (first bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	r := t.getOrCreateReads(name, now)
-	first = now.Sub(r.lastTokenRequestAt) > account.Day
-	r.lastTokenRequestAt = now
+	first = now.Sub(r.tokenRequests.Last) > account.Day
+	at := now.UTC().Truncate(time.Second)
+	r.tokenRequests = r.tokenRequests.With(account.ReadSeries{First: at, Last: at})
 	return first
 }
 
 // lastReads returns the times of the last reads, from storage or memory, whichever is later.
 func (t *readTracker) lastReads(name string, stored cachedRecordEntry) account.Usage {
-	last := account.Usage{TokenReadAt: stored.tokenReadAt}
+	last := account.Usage{TokenReads: stored.tokenReads, RecordedSince: stored.ReadsRecordedSince}
 	for _, reader := range stored.passwordReaders {
 		last.PasswordReadAt = clock.Later(last.PasswordReadAt, reader.LastReadAt)
 	}
@@ -186,14 +192,10 @@ func (t *readTracker) lastReads(name string, stored cachedRecordEntry) account.U
 	defer t.mu.Unlock()
 
 	if r, found := t.byName[name]; found {
-		last.PasswordReadAt = clock.Later(last.PasswordReadAt, r.lastPasswordReadAt)
-		last.TokenReadAt = clock.Later(last.TokenReadAt, r.lastTokenRequestAt)
+		last.PasswordReadAt = clock.Later(last.PasswordReadAt, r.lastPasswordReadAt).UTC().Truncate(time.Second)
+		last.TokenReads = last.TokenReads.With(r.tokenRequests)
 	}
-	return account.Usage{
-		PasswordReadAt: last.PasswordReadAt.UTC().Truncate(time.Second),
-		TokenReadAt:    last.TokenReadAt.UTC().Truncate(time.Second),
-		RecordedSince:  stored.ReadsRecordedSince,
-	}
+	return last
 }
 
 // RecordPasswordRead records that a client read the password. If the integration has a signer, the first read in 24 hours notifies

@@ -101,13 +101,14 @@ func unreachable(host string) Fields {
 	}
 }
 
-// Signed returns the fields of an integration that has a signer and a working token. If it has a password too, reads of that have been
-// recorded too briefly for its retirement.
+// Signed returns the fields of an integration that has a signer and a working token. Applications have read tokens for nine days,
+// which does not prove their move.
 func Signed(access string) Fields {
 	signed := Fields{"access": access, "token": Fields{
 		"signer": "fin", "state": "ok", "severity": "ok", "reason": "logged_in", "message": "Gets in, and every selected module answers.",
 		"last_success_time": In(-22 * time.Minute), "certificate_expiry_time": In(340 * day),
 	}}
+	signed["usage"] = Fields{"since": In(-9 * day), "token_reads_since": In(-9 * day), "token_last_read_time": In(-5 * time.Minute)}
 	if access == "both" {
 		signed["password_retirement"] = account.RetirementTooEarly
 	}
@@ -127,6 +128,7 @@ func ReadBy(names ...string) Fields {
 	return Fields{"password_retirement": account.RetirementRead, "usage": Fields{
 		"since": In(-9 * day), "password_reads_since": In(-9 * day), "last_read_time": In(-time.Hour), "reads_24h": 23, "readers_24h": 1,
 		"password_last_read_time": In(-time.Hour), "password_readers": readers,
+		"token_reads_since": In(-9 * day), "token_last_read_time": In(-5 * time.Minute),
 	}}
 }
 

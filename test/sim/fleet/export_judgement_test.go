@@ -34,13 +34,13 @@ func TestUserWithoutPasswordCompliesOnlyByProvedInvalidation(t *testing.T) {
 		}
 
 		m.Put("retire/gl", nil)
-		want(open, open, "unknown no_password 0")
+		want(open, open, "unknown no_password 36")
 		retired := time.Now()
 
 		m.Advance(time.Minute)
 		m.Put("retire/gl", fields{"invalidate": true})
-		want(open, open, "compliant within_policy 0")
-		want(open, retired, "unknown no_password 0")
+		want(open, open, "compliant within_policy 36")
+		want(open, retired, "unknown no_password 36")
 		invalidated := time.Now()
 		want(invalidated, open, "compliant no_password 0")
 

@@ -17,7 +17,7 @@ const (
 	plantedPassword = "Planted-Horse-9"
 )
 
-// withSignedPair runs body in fake time on the pair gl, which has an identity domain, and whose applications read tokens.
+// withSignedPair runs body in fake time on the pair gl, which has an identity domain, and whose applications have read tokens for 36 days.
 func withSignedPair(t *testing.T, body func(*mounttest.Mount)) {
 	t.Helper()
 	t.Parallel()
@@ -27,7 +27,12 @@ func withSignedPair(t *testing.T, body func(*mounttest.Mount)) {
 		m.Patch("integrations/gl", fields{
 			"signer": "fin", "directory": "idm", "standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword,
 		})
+		for range 2 {
+			m.Read("token/gl")
+			m.Advance(18 * day)
+		}
 		m.Read("token/gl")
+		m.Check()
 		m.Advance(time.Minute)
 		body(m)
 	})
@@ -208,7 +213,7 @@ func TestInvalidationNeedsProofWhereLoginsOutlastedTheDeadline(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			withSignedPair(t, func(m *mounttest.Mount) {
-				m.Put("config", fields{"password_end_date": time.Now().Format(time.DateOnly)})
+				m.Put("config", fields{"password_end_date": time.Now().Add(-36 * day).Format(time.DateOnly)}) // when the password was stored
 				arrange(m)
 
 				mounttest.Must(t, m.Sim.Pod().SetSwitches(oraclesim.Switches{DomainNotLoginStore: true}))

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hashicorp/vault/sdk/logical"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
@@ -57,12 +58,12 @@ func TestRetirePair(t *testing.T) {
 			}
 		}
 		stored := m.Stored()
-		retire(fields{"dry_run": true, "invalidate": true}, "tokens_unread", false)
-		retire(fields{"invalidate": true}, "tokens_unread", false)
+		m.RefusedAs(usererror.PasswordNeeded, write, "retire/gl", fields{"invalidate": true})
 		m.Read("token/gl")
-		retire(fields{"dry_run": true, "invalidate": true}, "would_retire", false)
+		retire(fields{"dry_run": true}, "would_retire", false)
+		retire(fields{"dry_run": true, "invalidate": true, "force": true}, "would_retire", false)
 		m.Read("creds/gl")
-		retire(fields{"invalidate": true}, "recently_read", false)
+		m.RefusedAs(usererror.PasswordNeeded, write, "retire/gl", fields{"invalidate": true})
 		if !maps.Equal(stored, m.Stored()) {
 			t.Error("storage changed")
 		}
@@ -106,21 +107,24 @@ func TestReaderIsNamedByRoleAfterRestart(t *testing.T) {
 	})
 }
 
-func TestInvalidationOfferedAfterForcedRetirementWaitsForForce(t *testing.T) {
+func TestInvalidationOfferedAfterForcedRetirementWaitsForItsDate(t *testing.T) {
 	withSignedPair(t, func(m *mounttest.Mount) {
 		m.Read("creds/gl")
 		warnings := strings.Join(m.Put("retire/gl", fields{"force": true}).Warnings, "\n")
 		offered := mounttest.CommandsIn(warnings)
-		if len(offered) != 1 || !strings.Contains(warnings, "force=true") {
-			t.Fatalf("got the warnings %q, want one command and force=true", warnings)
+		date := time.Now().Add(account.UsageWindow)
+		if len(offered) != 1 || !strings.Contains(warnings, mounttest.FormatTime(date)) {
+			t.Fatalf("got the warnings %q, want one command and the date %v", warnings, date)
 		}
 		command := offered[0]
 
-		pasted := m.Ok(command.Operation, command.Path, command.Fields)
-		mounttest.AssertFields(t, "as offered", pasted.Data, fields{"result": "recently_read"})
+		m.RefusedAs(usererror.PasswordNeeded, command.Operation, command.Path, command.Fields, "force=true")
 		wantLogsIn(m, mounttest.User, mounttest.Password, true)
 
-		m.Ok(command.Operation, command.Path, mounttest.Merge(command.Fields, fields{"force": true}))
+		m.Advance(day)
+		m.Read("token/gl")
+		m.Advance(time.Until(date))
+		m.Ok(command.Operation, command.Path, command.Fields)
 		wantLogsIn(m, mounttest.User, mounttest.Password, false)
 		m.RefusedAs(usererror.NoPassword, read, "connector/gl", nil, "proxy_url")
 	})

@@ -39,8 +39,15 @@ type exchange struct {
 
 // confirmations maps the lines of the recording that are refused on purpose to the field that the changelog tells users to add.
 func confirmations() map[int]string {
-	return map[int]string{}
+	fields := map[int]string{}
+	for _, line := range []int{620, 621, 626, 627} {
+		fields[line] = "force"
+	}
+	return fields
 }
+
+// failures returns the lines of the recording that succeeded although they missed their goal, and that now fail. The changelog names them.
+func failures() []int { return []int{143, 144, 396, 397, 562, 609, 610, 615, 616} }
 
 // confirmed returns the request with the field set to true.
 func (e exchange) confirmed(t *testing.T, field string) exchange {
@@ -69,6 +76,9 @@ func TestReleasedAnswersStillHold(t *testing.T) {
 		must(t, json.Unmarshal(line, &want))
 		if want.Path == "history/gl" { // the recorded writes change nothing, and only a change makes an event
 			send(exchange{Operation: logical.PatchOperation, Path: "integrations/gl", Data: json.RawMessage(`{"timeout":29}`)})
+		}
+		if slices.Contains(failures(), i+1) {
+			want.Status, want.Fields = http.StatusBadRequest, nil
 		}
 		got := send(want)
 		if field, refused := confirmations()[i+1]; refused {

@@ -934,7 +934,7 @@ groups:
           summary: "{{ $labels.mount }}: Oracle no longer accepts the password of {{ $value }} integration(s), but their tokens work"
           description: >-
             Oracle rejects the passwords of {{ $value }} integration(s) of {{ $labels.mount }}, but accepts tokens of the same
-            users. Nobody has read these passwords for 35 days. Remove them, or repair them as their status advises.
+            users. Applications have read only tokens for 35 days. Remove them, or repair them as their status advises.
             Start with: vault list -detailed {{ $labels.mount }}/status
           runbook_url: https://example.com/oracle-financials/runbook/tokens.md#oracle-refuses-the-password-but-accepts-tokens
 
@@ -949,9 +949,9 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.mount }}: Oracle rejects {{ $value }} password(s) that applications still read"
+          summary: "{{ $labels.mount }}: Oracle rejects {{ $value }} password(s) that applications may still send"
           description: >-
-            Applications that read these passwords cannot log in, but tokens of the same users work. Before password_end_date,
+            Applications that send these passwords cannot log in, but tokens of the same users work. Before password_end_date,
             somebody probably set another password. After it, change the applications to read a token.
             Start with: vault list -detailed {{ $labels.mount }}/status
           runbook_url: https://example.com/oracle-financials/runbook/tokens.md#oracle-refuses-the-password-but-accepts-tokens

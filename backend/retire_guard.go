@@ -1,0 +1,61 @@
+package backend
+
+import (
+	"slices"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+)
+
+// This file has the errors with which retire/ keeps a password that applications may need. None offers a command that reads a token, because
+// the engine would take a person's read for that of an application.
+
+// repeatWithForce ends each of those errors.
+const repeatWithForce = "repeat this command for that name with force=true, or the agent's with --force"
+
+// checkPasswordUnneeded returns an error unless the reads show that the password can be removed from Vault and, if endsCopies is set,
+// replaced in Oracle. The readers are those of the password within account.UsageWindow.
+func checkPasswordUnneeded(s account.Snapshot, readers []string, endsCopies bool, now time.Time) error {
+	name := s.Integration.Name
+	stored := !s.Integration.NoPassword
+
+	switch {
+	case stored && len(readers) > 0:
+		return usererror.New(usererror.PasswordNeeded, "the password is kept, because it has had readers in the last 35 days (%s): "+
+			"let them read token/%s instead; when none needs the password any more, "+repeatWithForce, usererror.SomeOf(readers), name)
+
+	case stored && !s.TokensInUse(now):
+		return usererror.New(usererror.PasswordNeeded, "the password is kept, because no token was read in the last 35 days, so applications "+
+			"may still send their own copy: let them read tokens; if you know that none needs the password, "+repeatWithForce)
+
+	case !endsCopies || s.MoveProved(now):
+		return nil
+
+	case stored:
+		return usererror.New(usererror.PasswordNeeded, "nothing changed, because the move to tokens is not proved, and an application with "+
+			"its own copy of the password would lock the account: remove the password from Vault with `vault write -f MOUNT/retire/%s`, "+
+			"and invalidate it %s; if you know that no application has a copy, "+repeatWithForce, name, whenProvedText(s, now))
+	}
+
+	who := "an application with its own copy"
+	if len(readers) > 0 {
+		who = "its recent readers (" + usererror.SomeOf(readers) + ") or " + who
+	}
+	return usererror.New(usererror.PasswordNeeded, "the removed password is not invalidated, because the move to tokens is not proved, and %s "+
+		"could lock the account: invalidate it %s; if you know that no application sends it, "+repeatWithForce, who, whenProvedText(s, now))
+}
+
+// whenProvedText returns the words that say from when the move to tokens will be proved.
+func whenProvedText(s account.Snapshot, now time.Time) string {
+	if at := s.Usage.MoveProvedAt(now); !at.IsZero() {
+		return "after " + clock.Stamp(at) + ", when applications will have read only tokens for 35 days"
+	}
+	return "when applications have read tokens for 35 days"
+}
+
+// setsPassword reports whether a planned invalidation would set any password in Oracle.
+func setsPassword(resets []account.PasswordResetReport) bool {
+	return slices.ContainsFunc(resets, func(r account.PasswordResetReport) bool { return r.Result == account.ResetWouldInvalidate })
+}
