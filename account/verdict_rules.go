@@ -82,9 +82,6 @@ func loginRefused(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 // disabled account, so without a directory only the password's age suggests a cause.
 func (s Snapshot) causeOfRefusal(now time.Time) Verdict {
 	status, fresh := s.Ledger.FreshStatus()
-	expiry := s.Expiry()
-	pastMaxAge := reached(expiry, now) && !s.maxAgeUnenforced()
-	expiryRuledOut := fresh && status.Expired == oracle.No && !s.Ledger.Observation.ObservedAt.Before(expiry)
 
 	switch {
 	case fresh && status.Found == oracle.No:
@@ -93,10 +90,18 @@ func (s Snapshot) causeOfRefusal(now time.Time) Verdict {
 		return Verdict{Reason: ReasonSetElsewhere, Confidence: Inferred}
 	case fresh && SuggestsWrongPassword(status):
 		return Verdict{Reason: ReasonWrongPassword, Confidence: Inferred}
-	case pastMaxAge && !expiryRuledOut:
+	case s.ageExplainsRefusal(now):
 		return Verdict{Reason: ReasonLoginRefusedPastAge, Confidence: Inferred}
 	}
 	return Verdict{Reason: ReasonLoginRefused, Confidence: Confirmed}
+}
+
+// ageExplainsRefusal reports whether the password has expired by its age, and no directory has shown since then that it has not.
+func (s Snapshot) ageExplainsRefusal(now time.Time) bool {
+	status, fresh := s.Ledger.FreshStatus()
+	expiry := s.Expiry()
+	ruledOut := fresh && status.Expired == oracle.No && !s.Ledger.Observation.ObservedAt.Before(expiry)
+	return reached(expiry, now) && !s.maxAgeUnenforced() && !ruledOut
 }
 
 // SuggestsWrongPassword reports whether the directory's report v shows failed logins and no other problem with the account, which

@@ -42,7 +42,8 @@ func (b *backend) connectorRead(ctx context.Context, req request) (*logical.Resp
 	login := entry.AgentProxyLogin()
 	if server == "" {
 		const orProxy = ", or set proxy_url for a connector that can send only a user name and password"
-		entry, _, err = b.readCredentialAndRecordUse(ctx, req)
+		served, err := b.readCredentialAndRecordUse(ctx, req)
+		entry = served.entry
 		switch {
 		case usererror.CodeOf(err) == usererror.NoPassword:
 			return nil, usererror.New(usererror.NoPassword, "%v"+orProxy, err)

@@ -22,20 +22,24 @@ import (
 
 func pathCreds(b *backend) *framework.Path {
 	path := readPath(nounCreds, "credentials", "Read the user name and password, or the client secret, for an application.", credsSchema(), b.credsRead, `
-The engine returns the password even if Oracle rejects it, but 403 if the integration is
-disabled. While it is unknown whether Oracle has set a single account's new password, a read
-without watch waits up to ten seconds, and then gets 503. There is no lease. The other fields
-tell the application how to call the REST API. For a client secret, the response has client_id,
-client_secret, token_url and scope in place of username and password.
+There is no lease. The other fields tell the application how to call the REST API. For a client
+secret, the response has client_id, client_secret, token_url and scope in place of username and
+password. A disabled integration returns 403.
+
+A read without watch gets 503 if the password is known not to work, because each login with it
+counts towards a lock. A rejection without a known cause is not enough for that. While it is
+unknown whether Oracle has set a single account's new password, such a read waits up to ten
+seconds, and then gets 503 too.
 
     vault read oracle-financials/creds/gl-prod
     vault read -field=password oracle-financials/creds/gl-prod
 `)
 
 	path.Fields["watch"] = &framework.FieldSchema{
-		Type:        framework.TypeBool,
-		Query:       true,
-		Description: "Also return password_state. A rotation does not change a usable password within the next two seconds.",
+		Type:  framework.TypeBool,
+		Query: true,
+		Description: "Also return password_state, and return the password even if it is known not to work. " +
+			"A rotation does not change a usable password within the next two seconds.",
 	}
 
 	path.Fields["refused_version"] = &framework.FieldSchema{
@@ -150,38 +154,89 @@ func (b *backend) enabledEntry(ctx context.Context, name string) (store.Integrat
 	return entry, cmp.Or(err, checkEnabled(store.IntegrationRef(name), entry.Disabled))
 }
 
+// A servedCredential is the result of a read of creds/ or connector/.
+type servedCredential struct {
+	entry store.IntegrationEntry
+	watch rotation.PasswordUsability // zero unless the request has watch=true
+	ttl   time.Duration
+	// policy is the integration's, or the default one if storage cannot read it.
+	policy account.Policy
+}
+
 // readCredentialAndRecordUse returns an integration with its password, and records who read it. If the request has watch=true, it also
-// returns the password's state, such as rotating or refused.
-func (b *backend) readCredentialAndRecordUse(ctx context.Context, req request) (entry store.IntegrationEntry, watch rotation.PasswordUsability, err error) {
-	entry, err = b.enabledEntry(ctx, req.name)
-	if err == nil && entry.PasswordUnknown() && !get(req.fields, "watch", false) {
+// returns the password's state, such as rotating or refused. Otherwise it returns an error for a password that is known not to work.
+func (b *backend) readCredentialAndRecordUse(ctx context.Context, req request) (served servedCredential, err error) {
+	watches := get(req.fields, "watch", false)
+	entry, err := b.enabledEntry(ctx, req.name)
+	if err == nil && entry.PasswordUnknown() && !watches {
 		entry, err = b.awaitRotationOutcome(ctx, req.name, entry)
 	}
 	if err == nil && !entry.NoPassword {
-		if err = b.recordReader(req, entry); err == nil && get(req.fields, "watch", false) {
-			report := parseReaderReport(req)
-			// The reader reports failed logins. The history names the reader as the actor of that report, and of a check that it starts.
-			if report.CredentialVersion > 0 {
-				report.Actor = req.actor
-				_, entity := identifyCaller(b.System(), req.Request)
-				report.Entity = lockout.ReporterEntity(entity)
-				ctx = store.WithActor(ctx, report.Actor, entity)
-			}
-			entry, watch, err = b.engine.PollPasswordStatus(ctx, req.name, report)
-			err = cmp.Or(err, checkEnabled(store.IntegrationRef(req.name), entry.Disabled))
+		if err = b.recordReader(req, entry); err == nil && watches {
+			entry, served.watch, err = b.watchPassword(ctx, req)
 		}
+	}
+	if err != nil {
+		return served, err
 	}
 
 	// A read with watch=true is only for passwords, so it gets no client secret. Keep the words "has no password" in the error: package
 	// client and the proxy match them to fall back to token/.
-	servesSecret := entry.Client != nil && !get(req.fields, "watch", false)
-	if err == nil && entry.NoPassword && !servesSecret {
-		err = usererror.New(usererror.NoPassword, "this integration has no password: run `vault read MOUNT/token/%s` instead", req.name)
+	if entry.NoPassword && (entry.Client == nil || watches) {
+		return served, usererror.New(usererror.NoPassword, "this integration has no password: run `vault read MOUNT/token/%s` instead", req.name)
 	}
-	if watch.State == "" {
+	if !watches {
 		entry = entry.WithConfirmedNewPassword()
 	}
-	return entry, watch, err
+
+	// After a storage error, the read still succeeds, with a short ttl. Nothing is then known against the password.
+	snapshot, err := b.cache.SnapshotWithoutFullLoad(ctx, req.name, entry)
+	now := clock.Now()
+	served.entry = entry
+	served.policy = snapshot.Policy
+	served.ttl = snapshot.CredentialTTL(now)
+	switch {
+	case err != nil:
+		served.ttl = min(served.ttl, account.MinCredentialTTL)
+	case !watches:
+		return served, withheldError(req.name, snapshot.PasswordWithheld(now))
+	}
+	return served, nil
+}
+
+// watchPassword passes the reader's report to the engine, and returns the integration with the state of its password.
+func (b *backend) watchPassword(ctx context.Context, req request) (store.IntegrationEntry, rotation.PasswordUsability, error) {
+	// The history names the reader as the actor of its report about failed logins, and of a check that the report starts.
+	report := parseReaderReport(req)
+	if report.CredentialVersion > 0 {
+		report.Actor = req.actor
+		_, entity := identifyCaller(b.System(), req.Request)
+		report.Entity = lockout.ReporterEntity(entity)
+		ctx = store.WithActor(ctx, report.Actor, entity)
+	}
+
+	entry, watch, err := b.engine.PollPasswordStatus(ctx, req.name, report)
+	return entry, watch, cmp.Or(err, checkEnabled(store.IntegrationRef(req.name), entry.Disabled))
+}
+
+// withheldError returns the error for a read of a password that is known not to work, or nil.
+func withheldError(name string, reason account.WithholdReason) error {
+	var cause string
+	switch reason {
+	case account.NotWithheld:
+		return nil
+	case account.WithheldForLock:
+		cause = "the user is locked or inactive"
+	case account.WithheldAfterUnlock:
+		cause = "the user was just unlocked or activated, and Oracle may still reject logins"
+	case account.WithheldAsEnded:
+		cause = "Oracle rejects it, and it has expired, must be changed or was replaced"
+	case account.WithheldForAge:
+		cause = "Oracle rejects it, and by its date it has expired"
+	}
+
+	return usererror.New(usererror.TryAgain, "the password is not served, because %s: do not send an earlier copy, which can lock the account; "+
+		"for the repair, run `vault read MOUNT/status/%s`; a person who has to sign in with the password can read creds/ with watch=true", cause, name)
 }
 
 // parseReaderReport returns what a read of creds/ reports about the reader's logins. It ignores an unknown test_result.
@@ -205,11 +260,12 @@ func parseReaderReport(req request) rotation.FailedLoginReport {
 }
 
 func (b *backend) credsRead(ctx context.Context, req request) (*logical.Response, error) {
-	entry, watch, err := b.readCredentialAndRecordUse(ctx, req)
+	served, err := b.readCredentialAndRecordUse(ctx, req)
 	if err != nil {
 		return nil, err
 	}
 
+	entry := served.entry
 	data := map[string]any{
 		"server_url":          entry.ServerURL,
 		"rest_api_url":        oracle.RESTAPIURL(entry.ServerURL),
@@ -220,6 +276,8 @@ func (b *backend) credsRead(ctx context.Context, req request) (*logical.Response
 		"modules":             moduleCodes(entry.Modules),
 		"credential_version":  entry.CredentialVersion,
 		"last_vault_rotation": clock.Stamp(entry.CredentialStoredAt),
+		"ttl":                 seconds(served.ttl),
+		"rotation_period":     rotationPeriod(served.policy, entry.CredentialStoredAt),
 	}
 
 	if entry.Client != nil {
@@ -227,44 +285,20 @@ func (b *backend) credsRead(ctx context.Context, req request) (*logical.Response
 		delete(data, "password")
 		addOAuthClientFields(data, entry)
 		data["client_secret"] = entry.Client.Secret.Reveal()
+		data["rotation_period"] = seconds(cmp.Or(served.policy.ClientSecretMaxAge, account.MaxPeriod)) // no rotation schedule applies
 		b.store.RecordClientSecretRead(req.name, req.EntityID)
 	}
 
-	if watch.State != "" { // the request has watch=true
+	if watch := served.watch; watch.State != "" { // the request has watch=true
 		data["password_state"] = string(watch.State)
 		data["failed_logins"] = watch.FailedLogins
 		data["reported_logins"] = watch.ApplicationFailedLogins
 		if entry.Standby != nil {
 			data["standby_username"] = entry.Standby.Username
 		}
+	} else {
+		// A requested rotation asks before it ends a cached password. A reader with watch=true learns of a rotation in time.
+		b.store.RecordTTL(req.name, entry.CredentialVersion, clock.Now().Add(served.ttl))
 	}
-
-	b.addAndRecordTTL(ctx, req.name, entry, data)
 	return &logical.Response{Data: data}, nil
-}
-
-// addAndRecordTTL adds ttl and rotation_period to data, which tell the application when to read again, and records how long the reader may
-// cache the password. It does not wait for the mount's cache to load. After a storage error it sets a short ttl, so that the read still
-// succeeds.
-func (b *backend) addAndRecordTTL(ctx context.Context, name string, entry store.IntegrationEntry, data map[string]any) {
-	snapshot, err := b.cache.SnapshotWithoutFullLoad(ctx, name, entry)
-	if cached, found := b.cache.Integration(name); found {
-		snapshot.Record = cached.Record
-	}
-
-	now := clock.Now()
-	ttl := snapshot.CredentialTTL(now)
-	if err != nil {
-		ttl = min(ttl, account.MinCredentialTTL)
-	}
-
-	data["ttl"] = seconds(ttl)
-	data["rotation_period"] = rotationPeriod(snapshot.Policy, entry.CredentialStoredAt)
-	if entry.Client != nil { // the rotation schedule does not apply to a client secret
-		data["rotation_period"] = seconds(cmp.Or(snapshot.Policy.ClientSecretMaxAge, account.MaxPeriod))
-	}
-	// Record the ttl, so that a requested rotation can warn about cached passwords. A reader with watch=true learns of a rotation in time.
-	if _, watches := data["password_state"]; !watches {
-		b.store.RecordTTL(name, entry.CredentialVersion, now.Add(ttl))
-	}
 }

@@ -56,12 +56,6 @@ func (e *Engine) PollPasswordStatus(ctx context.Context, name string, report Fai
 		return entry, PasswordUsability{}, err
 	}
 
-	// Load the check results too. An edit of the integration changes its login revision, and then only those results show that a refusal
-	// in the ledger concerns the stored password.
-	if snapshot.Record, err = e.cache.RecordOf(ctx, name); err != nil {
-		return entry, PasswordUsability{}, err
-	}
-
 	state := snapshot.PasswordState(clock.Now())
 
 	// If a check has succeeded with the client's password since its login failed, the password was not at fault.

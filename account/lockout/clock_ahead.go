@@ -10,7 +10,7 @@ import (
 // HasFutureTimestamps reports whether the ledger holds times written by a clock that was ahead.
 func (l Ledger) HasFutureTimestamps(now time.Time) bool {
 	latest := now.Add(clock.MaxStep)
-	return l.UnblockedAt.After(latest) ||
+	return l.UnblockedAt.After(latest) || l.ManualUnlockAt.After(latest) ||
 		slices.ContainsFunc(l.Charges, func(c Charge) bool { return c.Time.After(latest) }) ||
 		slices.ContainsFunc(l.RejectedPasswords, func(r RejectedPassword) bool { return r.Time.After(latest) })
 }
@@ -40,6 +40,9 @@ func (l Ledger) WithFutureTimesClamped(now time.Time) Ledger {
 
 	if l.UnblockedAt.After(latest) {
 		l.UnblockedAt = now
+	}
+	if l.ManualUnlockAt.After(latest) {
+		l.ManualUnlockAt = now
 	}
 	return l
 }

@@ -47,6 +47,9 @@ type Ledger struct {
 	// UnblockedAt is when a block on logins last ended: the user was unlocked or reactivated, or an operator released the hold. The next
 	// login with the stored password resets UnblockedAt to zero.
 	UnblockedAt time.Time `json:"lifted,omitzero"`
+	// ManualUnlockAt is when a directory showed that a person had unlocked or activated the user. Unlike UnblockedAt, it is not set by a
+	// release or by a lock that ends by time, and it stays until a login is accepted.
+	ManualUnlockAt time.Time `json:"unlocked_by_person,omitzero"`
 	// RefusedAfterUnlockDelay is set if Oracle still refused a login UnlockDelay after an unlock, which suggests that its API needs longer
 	// to catch up.
 	RefusedAfterUnlockDelay bool `json:"lags_on,omitempty"`

@@ -59,6 +59,7 @@ func (l Ledger) withLockStatus(status oracle.UserStatus, limits Limits, now time
 	case status.Locked == oracle.Yes:
 		l.SeenLocked = true
 		l.UnblockedAt = time.Time{}
+		l.ManualUnlockAt = time.Time{}
 
 	case status.Locked != oracle.No: // The directory does not say whether the user is locked.
 
@@ -74,6 +75,9 @@ func (l Ledger) withLockStatus(status oracle.UserStatus, limits Limits, now time
 		}
 
 	case l.SeenLocked: // The account was unlocked, so one login follows after UnlockDelay.
+		if !l.lockMayHaveTimedOut(now) {
+			l.ManualUnlockAt = now
+		}
 		l.SeenLocked = false
 		l.UnblockedAt = now
 		l.RejectedPasswords = nil
@@ -109,6 +113,7 @@ func (l Ledger) withActiveStatus(active oracle.Tristate, now time.Time) Ledger {
 
 	case active == oracle.Yes && l.SeenInactive: // A reactivation allows a retry, but Oracle's count stays.
 		l.SeenInactive = false
+		l.ManualUnlockAt = now
 		if l.UnblockedAt.IsZero() && !l.SeenLocked {
 			l.UnblockedAt = now
 		}
@@ -149,6 +154,7 @@ func (l Ledger) OnlyFromDirectory(directory string) Ledger {
 	l.SeenLocked = false
 	l.SeenInactive = false
 	l.UnblockedAt = time.Time{}
+	l.ManualUnlockAt = time.Time{}
 	l.DirectorySeesLogins = false
 	l.DirectoryCountedRefusal = false
 	l.AcceptedPasswordSetAt = time.Time{}

@@ -57,7 +57,11 @@ func (l Ledger) AfterReaderLogin(began time.Time) (next Ledger, changed bool) {
 		ofOtherPassword := c.State == ChargeRefused && c.OtherPassword && !c.Token
 		return (c.State == ChargeUnanswered || ofOtherPassword) && !c.Time.After(began)
 	})
-	return next, l.ReaderFailures > 0 || len(next.Charges) < len(l.Charges)
+	endsWait := !l.ManualUnlockAt.IsZero() && l.ManualUnlockAt.Before(began)
+	if endsWait {
+		next.ManualUnlockAt = time.Time{}
+	}
+	return next, l.ReaderFailures > 0 || len(next.Charges) < len(l.Charges) || endsWait
 }
 
 // ReadersStopped reports whether applications have reported failed logins, and the count is so high that they send no more.

@@ -1,6 +1,7 @@
 package lockout
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -13,6 +14,9 @@ import (
 // LongestLock is an identity domain's maximum lock duration (OCI SDK, PasswordPolicy lockoutDuration: 5 to 1440 minutes). It is
 // assumed if the domain's policy cannot be read.
 const LongestLock = 24 * time.Hour
+
+// shortestLock is an identity domain's minimum lock duration, from the same source.
+const shortestLock = 5 * time.Minute
 
 // LockedByLogins reports whether failed logins may have caused the lock in status.
 func LockedByLogins(status oracle.UserStatus) bool {
@@ -45,6 +49,32 @@ func lockDuration(status oracle.UserStatus) time.Duration {
 		return 0
 	}
 	return *status.Rules.LockDuration
+}
+
+// lockMayHaveTimedOut reports whether the lock in the directory's last report, even an outdated one, may have ended by itself by now. If
+// not, only a person can have ended it.
+func (l Ledger) lockMayHaveTimedOut(now time.Time) bool {
+	if l.Observation == nil || l.Observation.Status.Locked != oracle.Yes {
+		return false // only a round of lookups has seen the lock, moments ago
+	}
+
+	status := l.Observation.Status
+	duration := lockDuration(status)
+	if duration == 0 {
+		return false
+	}
+	if status.Rules == (oracle.PasswordAndLockRules{}) {
+		duration = shortestLock
+	}
+
+	const clockSkew = time.Minute
+	return !now.Before(cmp.Or(status.LockedSince, l.Observation.ObservedAt).Add(duration - clockSkew))
+}
+
+// WaitsAfterManualUnlock reports whether a person has unlocked or activated the user less than UnlockDelay ago, and no login was accepted
+// since.
+func (l Ledger) WaitsAfterManualUnlock(limits Limits, now time.Time) bool {
+	return !l.ManualUnlockAt.IsZero() && now.Before(l.ManualUnlockAt.Add(limits.UnlockDelay))
 }
 
 // LockEnded reports whether the lock that the directory shows has expired, and no login since suggests otherwise. A directory may show

@@ -86,35 +86,25 @@ func (c *Cache) LoadCount() int64 {
 	return c.loads
 }
 
-// SnapshotWithoutFullLoad returns a snapshot without check results, validation messages or usage, which is enough for a read of creds/. If
-// the cache is outdated, it reads only the entries that this integration depends on. If that fails, it returns the error together with a
-// snapshot built from old or default values.
+// SnapshotWithoutFullLoad returns a snapshot that is enough for a read of creds/. It has only the current account's check results, and no
+// validation messages or usage. If the cache is outdated, it reads only the entries that this integration depends on. If that fails, it
+// returns the error together with a snapshot built from old or default values.
 func (c *Cache) SnapshotWithoutFullLoad(ctx context.Context, name string, entry IntegrationEntry) (snapshot account.Snapshot, err error) {
 	source := c
 	if !c.isUpToDate() {
 		partial := newCache(c.disk)
-		if err = partial.loadReferences(ctx, entry); err == nil {
+		if err = partial.loadIntegration(ctx, name, entry); err == nil {
 			source = partial
 		}
 	}
+
 	source.mu.RLock()
 	defer source.mu.RUnlock()
-	return source.snapshotWithoutStatusInputs(name, &CachedIntegration{Entry: entry}), err
+	return source.snapshotWithoutStatusInputs(name, &CachedIntegration{Entry: entry, Record: source.integrations[name].Record}), err
 }
 
-// RecordOf returns the record of an integration's current account. If the cache is outdated, RecordOf reads only that record.
-func (c *Cache) RecordOf(ctx context.Context, name string) (account.Record, error) {
-	if c.isUpToDate() {
-		cached, _ := c.Integration(name)
-		return cached.Record, nil
-	}
-
-	results, err := c.readRecord(ctx, name)
-	return results.Record, err
-}
-
-// loadReferences loads the mount's settings, and the policy, directory, signer and ledgers of one integration.
-func (c *Cache) loadReferences(ctx context.Context, entry IntegrationEntry) error {
+// loadIntegration loads the mount's settings, and the check results, policy, directory, signer and ledgers of one integration.
+func (c *Cache) loadIntegration(ctx context.Context, name string, entry IntegrationEntry) error {
 	keys := []string{configKey}
 	for _, ref := range entry.References() {
 		keys = append(keys, ref.key())
@@ -126,6 +116,12 @@ func (c *Cache) loadReferences(ctx context.Context, entry IntegrationEntry) erro
 			c.ledgers[user], err = c.disk.loadLedger(ctx, user)
 		}
 	}
+	if err != nil {
+		return err
+	}
+
+	results, err := c.readRecord(ctx, name)
+	c.integrations[name] = CachedIntegration{cachedRecordEntry: results}
 	return err
 }
 
