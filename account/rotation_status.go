@@ -26,6 +26,7 @@ type RotationStatus struct {
 	// password stored now has worked.
 	AnyPasswordEverWorked, StoredPasswordEverWorked bool
 	PasswordGenerated                               bool // the engine generated the stored password
+	MethodVerified                                  bool // a login has verified a rotation of this user on this pod
 	UserSharedWithDirectory                         bool // a directory logs in as this user, too
 	Pair                                            bool
 	IsStandbyAccount                                bool

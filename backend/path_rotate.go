@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
@@ -21,8 +22,12 @@ func pathRotate(b *backend) *framework.Path {
 	return &framework.Path{
 		Pattern: nounRotate + "/" + namePattern + "$",
 		Fields: map[string]*framework.FieldSchema{
-			"name":    nameField("integration"),
-			"cas":     {Type: framework.TypeInt, Description: "Rotate only if this equals the current credential_version."},
+			"name": nameField("integration"),
+			"cas":  {Type: framework.TypeInt, Description: "Rotate only if this equals the current credential_version. It also confirms, as force does."},
+			"force": {
+				Type:        framework.TypeBool,
+				Description: "Confirm a rotation that ends a password which applications may still hold (default false).",
+			},
 			"dry_run": dryRunField(),
 		},
 		Operations: map[logical.Operation]framework.OperationHandler{
@@ -45,6 +50,11 @@ has worked before. With a directory, it also restores access if the password in 
 changed and lost. The first rotation of a single account also needs a response from the pod,
 unless the integration is disabled.
 
+Two rotations are refused without force=true or cas, because applications that still hold the
+old password would lock the account: the first of a single account with auto_rotate=false, and
+one that ends a pair's previous password while its ttl has over a minute left. Neither needs a
+confirmation if the integration is disabled, or one of its passwords no longer works.
+
     vault write -f oracle-financials/rotate/gl-prod
     vault write oracle-financials/rotate/gl-prod cas=3
 `,
@@ -62,23 +72,18 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 	if hasCAS && cas != versionBefore {
 		return nil, usererror.OtherVersion(req.name, versionBefore)
 	}
-	if snapshot.TokenLoginKind() == account.LoginByClientSecret {
-		return nil, usererror.New(usererror.NoPassword, "nothing was rotated: %s", regenerateAdvice(req.name))
-	}
-	if snapshot.Integration.NoPassword {
-		return nil, usererror.New(usererror.NoPassword,
-			"nothing was rotated, because this integration has no password: to replace its signer's key, run `vault write -f MOUNT/signers/%s/rotate`",
-			snapshot.Token.SignerName)
-	}
-	if snapshot.Integration.Rotation.Phase == account.PhaseUnresolved {
-		return nil, usererror.New(usererror.RotationOpen, "nothing was rotated, because the last rotation is unresolved: "+
-			"for the next step, run `vault read MOUNT/status/%s`", req.name)
+	if err := checkHasRotatablePassword(snapshot); err != nil {
+		return nil, err
 	}
 
 	owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: req.name}
-	if get(req.fields, "dry_run", false) {
+	var unconfirmed error
+	if !hasCAS && !get(req.fields, "force", false) {
+		unconfirmed = checkNobodyHoldsPassword(snapshot, clock.Now())
+	}
+	if unconfirmed != nil || get(req.fields, "dry_run", false) { // ask for a confirmation only if the rotation is possible
 		outcome, err := b.engine.PlanRotation(ctx, owner)
-		if err := cmp.Or(err, notRotatedError(owner, snapshot, outcome)); err != nil {
+		if err := cmp.Or(err, notRotatedError(owner, snapshot, outcome), unconfirmed); err != nil {
 			return nil, err
 		}
 		answer, err := b.statusOf(req)
@@ -86,8 +91,7 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 	}
 
 	// Applications may have cached the password that this rotation replaces. Find out until when, before the rotation changes the version.
-	endedVersion := snapshot.VersionNextRotationEnds() // 0 if a pair is at its first version, whose standby was never served
-	servedUntil := b.store.ReadersMayCacheUntil(req.name, endedVersion)
+	servedUntil := b.cache.ReadersMayCacheUntil(req.name, snapshot.VersionNextRotationEnds())
 
 	outcome, err := b.engine.RotateNow(ctx, owner, rotation.RotateOptions{
 		By:    lockout.ByOperator,
@@ -123,12 +127,45 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 	}
 
 	answer.Warnings = append(answer.Warnings, rotationRiskWarnings(snapshot)...)
-	if endedVersion > 0 && clock.Now().Before(servedUntil) {
+	if clock.Now().Before(servedUntil) {
 		answer.AddWarning(fmt.Sprintf("this rotation ends a password that was served with a ttl until %s: "+
 			"let applications get the new one as soon as `vault read MOUNT/creds/%s` returns it, "+
 			"because their logins with the old password can lock the account", clock.Stamp(servedUntil), req.name))
 	}
 	return answer, nil
+}
+
+// checkHasRotatablePassword returns an error if the integration has no password, or if it is not known which one is valid.
+func checkHasRotatablePassword(s account.Snapshot) error {
+	name := s.Integration.Name
+	switch {
+	case s.TokenLoginKind() == account.LoginByClientSecret:
+		return usererror.New(usererror.NoPassword, "nothing was rotated: %s", regenerateAdvice(name))
+	case s.Integration.NoPassword:
+		return usererror.New(usererror.NoPassword,
+			"nothing was rotated, because this integration has no password: to replace its signer's key, run `vault write -f MOUNT/signers/%s/rotate`",
+			s.Token.SignerName)
+	case s.Integration.Rotation.Phase == account.PhaseUnresolved:
+		return usererror.New(usererror.RotationOpen, "nothing was rotated, because the last rotation is unresolved: "+
+			"for the next step, run `vault read MOUNT/status/%s`", name)
+	}
+	return nil
+}
+
+// checkNobodyHoldsPassword returns an error if the rotation would end a password that applications may still hold. The error has the whole
+// command, because an earlier agent's rotate cannot confirm.
+func checkNobodyHoldsPassword(s account.Snapshot, now time.Time) error {
+	switch {
+	case s.RotationEndsCopies(now):
+		return usererror.New(usererror.PasswordNeeded, "nothing was rotated, because auto_rotate is false, so applications may keep their own "+
+			"copy of the password, and would lock the account with it: when they all read Vault or are stopped, "+
+			"run `vault write MOUNT/rotate/%s force=true`", s.Integration.Name)
+	case s.RotationEndsCachedPassword(now):
+		return usererror.New(usererror.PasswordNeeded, "nothing was rotated, because applications may use the previous password, that of %s, "+
+			"until %s, and would lock that account with it: wait until then, or after a leak run `vault write MOUNT/rotate/%s force=true`",
+			s.Standby.Integration.Username, clock.Stamp(s.StandbyCachedUntil), s.Integration.Name)
+	}
+	return nil
 }
 
 // rotationRiskWarnings returns a warning for each way in which a requested rotation is known to endanger applications.

@@ -151,7 +151,7 @@ func TestRotateWarnsOnlyOfRunningTTL(t *testing.T) {
 		m.Read("creds/gl")
 
 		for i, want := range []int{0, 1, 0} { // only the second rotation ends the password that was read
-			if warnings := m.Put("rotate/gl", nil).Warnings; len(warnings) != want {
+			if warnings := m.Put("rotate/gl", fields{"force": true}).Warnings; len(warnings) != want {
 				t.Errorf("rotation %d: warnings %s, want %d", i+1, fmt.Sprint(warnings), want)
 			}
 		}

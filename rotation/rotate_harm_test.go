@@ -159,7 +159,7 @@ func TestRotationOfImportedPasswordWarnsOfCopies(t *testing.T) {
 	runRotation(t, "", domain, func(f *fixture) {
 		f.Patch("integrations/gl", fields{"auto_rotate": false})
 		for _, dryRun := range []bool{true, false} {
-			if answer := f.Put("rotate/gl", fields{"dry_run": dryRun}); !warns(answer, "keep a copy") {
+			if answer := f.Put("rotate/gl", fields{"dry_run": dryRun, "force": true}); !warns(answer, "keep a copy") {
 				f.T.Errorf("dry run %t: got the warnings %q", dryRun, answer.Warnings)
 			}
 		}

@@ -150,8 +150,8 @@ func (t messageInput) statusCommand() action {
 	return unclassifiedAction(t.Mount.Read("status/" + t.Integration.Name))
 }
 
-func rotateCommand(s account.Snapshot) action {
-	return action{kind: rotateAction, command: s.Mount.Write("rotate/" + s.Integration.Name)}
+func rotateCommand(s account.Snapshot, fields ...string) action {
+	return action{kind: rotateAction, command: s.Mount.Write("rotate/"+s.Integration.Name, fields...)}
 }
 
 // retireCommand returns the action that removes the password, unless an application has read it meanwhile. If the password has recent

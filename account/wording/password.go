@@ -85,7 +85,27 @@ func (t messageInput) withRotationAlternativeIf(d diagnosis, condition string) d
 	if t.Integration.Rotation.Pair {
 		ended = "the standby's password"
 	}
-	return d.note(offerCommandText(condition+", after which applications with a copy of "+ended+" fail", rotateCommand(t.Snapshot)))
+
+	rotate := rotateCommand(t.Snapshot)
+	if t.RotationEndsCopies(t.now) || t.RotationEndsCachedPassword(t.now) {
+		rotate = rotateCommand(t.Snapshot, forceField)
+	}
+	return d.note(offerCommandText(condition+", after which applications with a copy of "+ended+" fail", rotate))
+}
+
+// withoutRefusedRotation returns d, but replaces a rotation that rotate/ would refuse without a confirmation.
+func (t messageInput) withoutRefusedRotation(d diagnosis) diagnosis {
+	switch {
+	case d.action.kind != rotateAction:
+	case t.RotationEndsCopies(t.now):
+		d.action = rotateCommand(t.Snapshot, forceField)
+		return d.caution("After a rotation, applications with a copy of the password fail, and can lock the account.")
+	case t.RotationEndsCachedPassword(t.now):
+		_, standby := t.pairUsers()
+		return d.do("Applications may use the password of "+standby+" until "+clock.Stamp(t.StandbyCachedUntil)+
+			", so wait until then, and run the command, which shows the next step.", t.statusCommand())
+	}
+	return d
 }
 
 // ifPasswordUnknownClause begins the sentence that offers a rotation if somebody else may have set the password, as a refresh of the pod

@@ -94,29 +94,29 @@ func (c *Client) History(ctx context.Context, mount, name string) ([]estate.Even
 	return events, nil
 }
 
-// Check checks an integration now, and returns its status and the warnings of the response.
+// Check checks an integration now, and returns its status and the warnings of the response. It sends an empty body, because the agent's
+// Vault policy rejects a check that contains the "force" parameter.
 func (c *Client) Check(ctx context.Context, mount, name string) (estate.Status, []string, error) {
-	status, warnings, err := c.writeForStatus(ctx, mount, "check", name)
+	status, warnings, err := c.writeForStatus(ctx, mount, "check", name, nil)
 	status.CheckInconclusive = status.CheckInconclusive || status.Unreachable()
 	return status, warnings, err
 }
 
 // Rotate rotates an integration's password, and returns its status and the warnings of the response. The rotation may still be
-// running.
+// running. Rotate confirms that applications may lose the old password, so the caller must have asked a person.
 func (c *Client) Rotate(ctx context.Context, mount, name string) (estate.Status, []string, error) {
-	return c.writeForStatus(ctx, mount, "rotate", name)
+	return c.writeForStatus(ctx, mount, "rotate", name, Fields{"force": true})
 }
 
-// writeForStatus writes to path/name and returns the status in the response. It sends an empty body, because the agent's Vault policy
-// rejects requests that contain the "force" parameter.
-func (c *Client) writeForStatus(ctx context.Context, mount, path, name string) (estate.Status, []string, error) {
+// writeForStatus writes to path/name and returns the status in the response.
+func (c *Client) writeForStatus(ctx context.Context, mount, path, name string, fields Fields) (estate.Status, []string, error) {
 	req, err := integrationRequest(mount, path, "update", name)
 	if err != nil {
 		return estate.Status{}, nil, err
 	}
 
 	var data json.RawMessage
-	warnings, err := c.Write(ctx, mount, req.path, nil, &data)
+	warnings, err := c.Write(ctx, mount, req.path, fields, &data)
 	if err != nil {
 		return estate.Status{}, nil, err
 	}

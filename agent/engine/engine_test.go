@@ -161,7 +161,7 @@ func TestRequestsAndResponses(t *testing.T) {
 				err = fmt.Errorf("got %+v and %v", got, warnings)
 			}
 			return err
-		}, request{method: "PUT", path: "/v1/m/rotate/gl-prod", body: map[string]any{}}},
+		}, request{method: "PUT", path: "/v1/m/rotate/gl-prod", body: map[string]any{"force": true}}},
 	}
 
 	for name, c := range cases {

@@ -17,13 +17,14 @@ const (
 	SecretRequired    Code = "secret_required"     // a write that changes the URL, user or CA certificate must resend the secret
 	HostNotAllowed    Code = "host_not_allowed"    // allowed_hosts excludes the host
 	NotPermitted      Code = "not_permitted"       // a directory's or signer's allowlist excludes the integration
+	ExcludesEntry     Code = "excludes_entry"      // a list would no longer allow a stored entry, and the write lacks force
 	CASMismatch       Code = "cas_mismatch"        // cas is not the current version
 	Conflict          Code = "conflict"            // another write came first
 	TryAgain          Code = "try_again"           // the request can be repeated as it is
 	NoPassword        Code = "no_password"         // the entry has no such password
 	Disabled          Code = "disabled"            // the integration or its signer is disabled
 	NoSigner          Code = "no_signer"           // the integration has no signer
-	PasswordNeeded    Code = "password_needed"     // the password cannot be removed or omitted, or its deletion lacks force
+	PasswordNeeded    Code = "password_needed"     // the password cannot be removed or omitted, or a request that ends it lacks force
 	PasswordReplaced  Code = "password_replaced"   // a rotation has replaced this password
 	BadPasswordPolicy Code = "bad_password_policy" // Vault's password policy generates no usable password
 	RotationOpen      Code = "rotation_open"       // a rotation is not finished

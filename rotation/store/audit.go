@@ -342,7 +342,7 @@ func (s *Store) advanceAuditStart(ctx context.Context, step time.Duration) (time
 		return time.Time{}, err
 	}
 
-	since := cmp.Or(entry.CompleteSince, s.started)
+	since := cmp.Or(entry.CompleteSince, s.cache.started)
 	if entry.CompleteSince.IsZero() {
 		// CompleteSince is not stored yet. If an earlier process has recorded events, the audit record starts at the first of them.
 		ids, err := s.auditIDs(ctx, AuditQuery{To: since})

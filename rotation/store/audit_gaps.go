@@ -28,7 +28,7 @@ func (s *Store) detectAuditGapFromLookup(ctx context.Context, i account.Integrat
 	}
 	snapshot, found := accountSnapshot(s.cache, i.Name, i.Account())
 	if found && !snapshot.Ledger.AcceptedPasswordSetAt.IsZero() && s.markFirstOracleAnswer(string(i.Account())) {
-		s.recordAuditGap(ctx, IntegrationRef(i.Name), i.Username, snapshot.AuditGapFromLookup(status, s.started, clock.Now()))
+		s.recordAuditGap(ctx, IntegrationRef(i.Name), i.Username, snapshot.AuditGapFromLookup(status, s.cache.started, clock.Now()))
 	}
 }
 
@@ -54,7 +54,7 @@ func (s *Store) DetectAuditGapFromLogin(ctx context.Context, user account.ID, pa
 			snapshot = s.cache.DirectorySnapshot(ref.Name, directory)
 			accepted = directory.Health.LastSuccess
 		}
-		s.recordAuditGap(ctx, ref, snapshot.Integration.Username, snapshot.AuditGapFromRefusal(accepted, s.started, now))
+		s.recordAuditGap(ctx, ref, snapshot.Integration.Username, snapshot.AuditGapFromRefusal(accepted, s.cache.started, now))
 	}
 }
 
@@ -64,7 +64,7 @@ func (s *Store) DetectAuditGapFromSigner(ctx context.Context, name string, signe
 	key, _ := signer.Key(account.KeyCurrent)
 	result := results[key.Alias]
 	if (result.Answer.Outcome == oracle.OK || result.Refusal == oracle.ClientRefused) && s.markFirstOracleAnswer(signer.ID) {
-		s.recordAuditGap(ctx, SignerRef(name), "", signer.AuditGapFromRefusal(result.Refusal, s.started, clock.Now()))
+		s.recordAuditGap(ctx, SignerRef(name), "", signer.AuditGapFromRefusal(result.Refusal, s.cache.started, clock.Now()))
 	}
 }
 

@@ -18,7 +18,8 @@ const maxTombstones = 10_000
 
 // Cache is an in-memory copy of the mount, without secrets. It is loaded once, and updated after each write to storage.
 type Cache struct {
-	disk jsonStorage
+	disk    jsonStorage
+	started time.Time // when this process opened the mount
 
 	credentialReads      readTracker
 	stateAndAccessCounts stateAndAccessCounter
@@ -139,6 +140,8 @@ func (c *Cache) snapshotOf(name string, k CachedIntegration) account.Snapshot {
 	snapshot.Unreadable = c.unreadableNeedOf(name, k.Entry)
 	if snapshot.Standby != nil {
 		snapshot.Standby.Unreadable = snapshot.Unreadable
+		snapshot.StandbyCachedUntil = c.readersMayCacheUntil(name, &k, snapshot.VersionNextRotationEnds())
+		snapshot.Standby.StandbyCachedUntil = snapshot.StandbyCachedUntil
 	}
 	snapshot.StorageFailing = c.writeFailing || c.recordWriteFailed[name]
 

@@ -11,6 +11,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 )
 
@@ -208,6 +209,7 @@ func (c *Cache) readRecord(ctx context.Context, name string) (cachedRecordEntry,
 func newCache(d jsonStorage) *Cache {
 	return &Cache{
 		disk:              d,
+		started:           clock.Now(),
 		mountData:         emptyMount(),
 		stale:             map[string]int64{},
 		deletionRevisions: map[string]int64{},

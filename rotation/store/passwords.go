@@ -230,6 +230,7 @@ func (e rotationEntry) state(passwords PasswordsEntry) account.RotationStatus {
 		AnyPasswordEverWorked:    passwords.AnyPasswordEverWorked,
 		StoredPasswordEverWorked: passwords.StoredPasswordEverWorked,
 		PasswordGenerated:        passwords.PasswordGenerated,
+		MethodVerified:           e.VerifiedPasswordSetterID != "",
 		HasPreviousPassword:      !passwords.PreviousPassword.IsZero(),
 		Candidates:               passwords.CandidateCount(),
 		CandidatesFullUntil:      account.CandidatesFullUntil(passwords.ToAccount().Candidates),

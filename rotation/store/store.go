@@ -4,14 +4,12 @@ import (
 	"context"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
-	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/keylock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
@@ -38,7 +36,6 @@ type Store struct {
 	writeFailed          chan struct{} // signals that a write to storage failed
 	readFailed           chan struct{} // signals that an entry has become unreadable
 
-	started              time.Time
 	auditSequence        atomic.Uint32 // orders audit events with equal times
 	allAuditEventsCopied atomic.Bool   // true if all audit events stored inside entries are known to be in the audit record too
 	unsavedAuditEvents   auditEventQueue
@@ -55,7 +52,6 @@ func New(vault Vault, storage logical.Storage, onChange func(Reference)) *Store 
 		disk:         d,
 		creds:        creds,
 		onChange:     onChange,
-		started:      clock.Now(),
 		writeFailed:  make(chan struct{}, 1),
 		readFailed:   make(chan struct{}, 1),
 		cache:        newCache(d),

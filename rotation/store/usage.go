@@ -309,22 +309,39 @@ func (s *Store) RecordTTL(name string, version int, until time.Time) {
 	}
 }
 
-// ReadersMayCacheUntil returns the time until which a reader may keep a version of the credential. The ttl of a read from before this process
-// started is unknown, so it assumes account.MaxCredentialTTL for such reads.
-func (s *Store) ReadersMayCacheUntil(name string, version int) (until time.Time) {
-	cached, _ := s.cache.Integration(name)
-	for _, reader := range cached.passwordReaders {
-		if reader.LastReadAt.Before(s.started.Truncate(time.Second)) &&
-			(version < cached.Entry.CredentialVersion || cached.Entry.CredentialStoredAt.Before(s.started)) {
-			until = clock.Later(until, reader.LastReadAt.Add(account.MaxCredentialTTL))
+// ReadersMayCacheUntil returns the time until which a reader may keep a version of the credential.
+func (c *Cache) ReadersMayCacheUntil(name string, version int) time.Time {
+	cached, _ := c.Integration(name)
+	return c.readersMayCacheUntil(name, &cached, version)
+}
+
+// readersMayCacheUntil is ReadersMayCacheUntil for the integration k. The ttl of a read from before this process started is unknown, so it
+// assumes account.MaxCredentialTTL for such reads.
+func (c *Cache) readersMayCacheUntil(name string, k *CachedIntegration, version int) (until time.Time) {
+	if version < 1 { // a pair's first standby was never served
+		return time.Time{}
+	}
+
+	replaced := version < k.Entry.CredentialVersion
+	for _, reader := range k.passwordReaders {
+		read := reader.LastReadAt
+		if !read.Before(c.started.Truncate(time.Second)) {
+			continue
+		}
+
+		switch {
+		case replaced: // later reads got a later version
+			until = clock.Later(until, clock.Earlier(read, k.Entry.CredentialStoredAt).Add(account.MaxCredentialTTL))
+		case k.Entry.CredentialStoredAt.Before(c.started):
+			until = clock.Later(until, read.Add(account.MaxCredentialTTL))
 		}
 	}
 
-	u := &s.cache.credentialReads
-	u.mu.Lock()
-	defer u.mu.Unlock()
+	t := &c.credentialReads
+	t.mu.Lock()
+	defer t.mu.Unlock()
 
-	if r, found := u.byName[name]; found && r.servedTTLByVersion[version%2].credentialVersion == version {
+	if r, found := t.byName[name]; found && r.servedTTLByVersion[version%2].credentialVersion == version {
 		until = clock.Later(until, r.servedTTLByVersion[version%2].latestTTLExpiry)
 	}
 	return until

@@ -56,7 +56,7 @@ func TestProxyLoginSurvivesRotationsUntilItIsReplaced(t *testing.T) {
 
 		first := m.Read("connector/gl")
 		for range 3 {
-			m.Put("rotate/gl", nil)
+			m.Put("rotate/gl", map[string]any{"force": true})
 			m.Restart()
 			mounttest.AssertFields(m.T, "after a rotation", m.Read("connector/gl"), first)
 			watched := m.ReadWith("creds/gl", map[string]any{"watch": true})

@@ -40,7 +40,7 @@ type exchange struct {
 // confirmations maps the lines of the recording that are refused on purpose to the field that the changelog tells users to add.
 func confirmations() map[int]string {
 	fields := map[int]string{}
-	for _, line := range []int{620, 621, 626, 627} {
+	for _, line := range []int{620, 621, 626, 627, 635, 639} {
 		fields[line] = "force"
 	}
 	return fields
