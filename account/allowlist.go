@@ -92,6 +92,13 @@ func (a Allowlists) Union(other Allowlists) Allowlists {
 // PatchCommand returns the vault command that changes the allowlists of the entry at path from a to next. It reports false if a and next are
 // equal, or if the command would misread a value.
 func (a Allowlists) PatchCommand(path string, next Allowlists) (command string, ok bool) {
+	fields := a.ChangedFields(next)
+	return shell.AnyMount.Patch(path, fields...), len(fields) > 0
+}
+
+// ChangedFields returns the arguments of the vault command that change the allowlists from a to next. It returns none if the command would
+// misread a value.
+func (a Allowlists) ChangedFields(next Allowlists) []string {
 	var fields []string
 	for _, list := range []struct {
 		field    string
@@ -105,12 +112,12 @@ func (a Allowlists) PatchCommand(path string, next Allowlists) (command string, 
 			continue
 		}
 		if slices.ContainsFunc(list.to, unsafeInCommand) {
-			return "", false
+			return nil
 		}
 		fields = append(fields, list.field+"="+shell.Quote(strings.Join(list.to, ",")))
 	}
 
-	return shell.AnyMount.Patch(path, fields...), len(fields) > 0
+	return fields
 }
 
 // unsafeInCommand reports whether the vault command would misread a pattern, or a backtick in it would end the command within a message.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -182,7 +183,7 @@ func TestReadersDoNotLearnTheList(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
 	m.Patch("integrations/gl", map[string]any{"signer": "fin"})
-	m.Patch("signers/fin", map[string]any{"allowed_usernames": "OTHER_TEAM"})
+	m.Patch("signers/fin", map[string]any{"allowed_usernames": "OTHER_TEAM", "force": true})
 
 	text := m.Refused(http.StatusBadRequest, logical.ReadOperation, "token/gl", nil) + fmt.Sprint(m.Read("status/gl"))
 
@@ -191,21 +192,39 @@ func TestReadersDoNotLearnTheList(t *testing.T) {
 	}
 }
 
-func TestWriteThatExcludesUsersOffersToRestoreThem(t *testing.T) {
+// offeredLists returns the fields with which an error about a list says to repeat the write.
+func offeredLists(text string) map[string]any {
+	fields := map[string]any{}
+	for _, found := range regexp.MustCompile(`(allowed_\w+)=(\S+)`).FindAllStringSubmatch(text, -1) {
+		fields[found[1]] = strings.Trim(found[2], "'")
+	}
+	return fields
+}
+
+func TestWriteThatExcludesUsersIsRefusedWithTheWholeList(t *testing.T) {
 	t.Parallel()
 	for _, field := range []string{"allowed_usernames", "allowed_integrations"} {
 		t.Run(field, func(t *testing.T) {
 			t.Parallel()
-			forEachService(t, func(_ *testing.T, s service) {
-				warnings := s.Patch(s.path, map[string]any{field: "REPORTS"}).Warnings
-				wantSeverity(s.Mount, "gl", "warning")
+			forEachService(t, func(t *testing.T, s service) {
+				sent := map[string]any{field: "REPORTS"}
+				stored := s.Stored()
+				text := s.RefusedAs(usererror.ExcludesEntry, logical.PatchOperation, s.path, sent, "gl", "force=true")
+				if !maps.Equal(stored, s.Stored()) {
+					t.Error("the refused write changed the storage")
+				}
 
-				runOffered(s.Mount, strings.Join(warnings, "\n"))
+				s.Patch(s.path, offeredLists(text))
 
 				wantSeverity(s.Mount, "gl", "ok")
 				if field == "allowed_usernames" {
 					s.Put("integrations/bi", mounttest.Merge(s.userFields("REPORTS"), s.assign))
 				}
+
+				// Only a new exclusion needs the confirmation.
+				s.Patch(s.path, map[string]any{field: "REPORTS", "force": true})
+				wantSeverity(s.Mount, "gl", "warning")
+				s.Patch(s.path, sent)
 			})
 		})
 	}
@@ -218,7 +237,7 @@ func TestDirectoryThatExcludesTheStandbyIsAWarning(t *testing.T) {
 	service{Mount: m}.userFields("API_B")
 	m.Write(map[string]any{"directory": "dir", "standby_username": "API_B", "standby_password": mounttest.Password})
 
-	m.Patch("directories/dir", map[string]any{"allowed_usernames": mounttest.User})
+	m.Patch("directories/dir", map[string]any{"allowed_usernames": mounttest.User, "force": true})
 
 	wantSeverity(m, "gl", "warning")
 }
@@ -263,11 +282,12 @@ func TestOtherChangesOfTheURLNeedConfirmation(t *testing.T) {
 				t.Error("the refused write changed the storage")
 			}
 
-			warnings := strings.Join(s.Put(s.path, mounttest.Merge(s.otherPod(), confirmed)).Warnings, "\n")
+			text := s.RefusedAs(usererror.ExcludesEntry, logical.UpdateOperation, s.path, mounttest.Merge(s.otherPod(), confirmed), "gl")
 
-			if strings.Contains(warnings, "if you meant to add") {
-				t.Errorf("got the warnings %q, want no offer to serve the first pod through another domain", warnings)
+			if len(offeredLists(text)) > 0 {
+				t.Errorf("got %q, want no offer to serve the first pod through another domain", text)
 			}
+			s.Put(s.path, mounttest.Merge(s.otherPod(), map[string]any{"replace_user": true, "force": true}))
 		})
 	})
 
@@ -313,14 +333,43 @@ func TestPlaceholderForAllowedHostsIsRefused(t *testing.T) {
 	m.RefusedAs(usererror.Invalid, logical.UpdateOperation, "config", mounttest.CommandsIn(text)[0].Fields)
 }
 
-func TestWriteThatExcludesHostsOffersToRestoreThem(t *testing.T) {
+func TestWriteThatExcludesHostsIsRefusedWithTheWholeList(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
+	sent := map[string]any{"allowed_hosts": "127.0.0.1", "max_concurrent_checks": 7}
 
-	warnings := m.Put("config", map[string]any{"allowed_hosts": "127.0.0.1"}).Warnings
-	runOffered(m, strings.Join(warnings, "\n"))
+	text := m.RefusedAs(usererror.ExcludesEntry, logical.UpdateOperation, "config", sent, "gl", "force=true")
+	mounttest.AssertFields(t, "after the refusal", m.Read("config"), map[string]any{"max_concurrent_checks": 16})
+	if offered := mounttest.CommandsIn(text); len(offered) > 0 {
+		t.Errorf("got %v, want no command, which would lose the other fields", offered)
+	}
+	m.Put("config", mounttest.Merge(sent, offeredLists(text)))
 
 	wantSeverity(m, "gl", "ok")
 	m.Put("integrations/other", m.Fields(map[string]any{"server_url": mounttest.Alias(m.Sim.URL())}))
+}
+
+func TestHostOfAnIdentityDomainIsNotExcluded(t *testing.T) {
+	t.Parallel()
+	for name, store := range map[string]func(m *mounttest.Mount, domain string){
+		"signers fin": func(m *mounttest.Mount, domain string) {
+			m.Put("signers/fin", m.SignerFields(map[string]any{"url": domain}))
+		},
+		"directories d": func(m *mounttest.Mount, domain string) {
+			m.Put("directories/d", m.DomainFields(map[string]any{"url": domain}))
+		},
+		"integrations app": func(m *mounttest.Mount, domain string) {
+			m.AddOAuthClient(mounttest.OAuthID, mounttest.OAuthSecret)
+			m.Put("integrations/app", m.OAuthFields(map[string]any{"token_url": domain}))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			m := mounttest.NewDomainMount(t, oraclesim.Switches{})
+			store(m, mounttest.Alias(m.Sim.DomainURL()))
+
+			m.RefusedAs(usererror.ExcludesEntry, logical.UpdateOperation, "config", map[string]any{"allowed_hosts": "localhost"}, name, "localhost,127.0.0.1")
+		})
+	}
 }

@@ -101,6 +101,7 @@ func writeOptions(req request) patch.Options {
 		ReplaceOnlyIfRefused: get(req.fields, "if_refused", false),
 		RetryRefused:         get(req.fields, "retry_refused", false),
 		ReplaceUser:          get(req.fields, "replace_user", false),
+		Force:                get(req.fields, "force", false),
 	}
 }
 

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/framework"
@@ -70,22 +69,25 @@ func configFields() map[string]*framework.FieldSchema {
 }
 
 func pathConfig(b *backend) *framework.Path {
+	fields := configFields()
+	fields["force"] = boolField("Confirm an allowed_hosts that no longer allows a stored integration, directory or signer (default false).")
+
 	return &framework.Path{
 		Pattern: "config",
-		Fields:  configFields(),
+		Fields:  fields,
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.ReadOperation: newOperation(b.configRead, anyNode, "read", "configuration",
 				"Read the settings of the mount.", responses("The current settings.", configFields())),
 			logical.UpdateOperation: newOperation(b.configWrite, activeNode, "configure", "",
 				"Change the settings of the mount. Omitted fields keep their values.", emptyOrWarningResponses()),
 			logical.DeleteOperation: newOperation(b.configDelete, activeNode, "reset", "configuration",
-				"Restore the default settings, except a longer audit_retention.", emptyOrWarningResponses()),
+				"Restore the default settings, except allowed_hosts and a longer audit_retention.", emptyOrWarningResponses()),
 		},
 		HelpSynopsis: "Settings of this mount: allowed hosts, checks and look-ups, the audit record, and the deadline for tokens.",
 		HelpDescription: `
 List your pods in allowed_hosts by their exact names: with a pattern, everybody who can write
-integrations can choose any host that it matches. A write replaces the whole list, and warns if
-a stored integration, directory or signer uses a host that is no longer allowed.
+integrations can choose any host that it matches. A write replaces the whole list. It is refused
+without force=true if it leaves out a host that a stored integration, directory or signer uses.
 
     vault write oracle-financials/config allowed_hosts=abcd.fa.us2.oraclecloud.com
     vault read oracle-financials/config
@@ -107,14 +109,20 @@ func (b *backend) configRead(_ context.Context, _ request) (*logical.Response, e
 }
 
 func (b *backend) configWrite(ctx context.Context, req request) (*logical.Response, error) {
-	err := b.store.ChangeConfig(ctx, func(config store.Config) (store.Config, error) { return mergeConfig(config, req.fields) })
+	err := b.store.ChangeConfig(ctx, func(old store.Config) (store.Config, error) {
+		next, err := mergeConfig(old, req.fields)
+		if err != nil || get(req.fields, "force", false) {
+			return next, err
+		}
+		return next, store.CheckNoHostExcluded(b.cache, old.AllowedHosts, next.AllowedHosts)
+	})
 	if err != nil {
 		return nil, err
 	}
 	if _, sent := req.fields["allowed_hosts"]; !sent {
 		return nil, nil
 	}
-	return disallowedHostsResponse(b.cache), nil
+	return withWarnings(nil, b.cache.DisallowedHostsWarnings()), nil
 }
 
 // passwordEndDateText returns password_end_date as YYYY-MM-DD, or "" if there is none.
@@ -197,24 +205,12 @@ func (b *backend) configDelete(ctx context.Context, _ request) (*logical.Respons
 	if err := b.store.ResetConfig(ctx); err != nil {
 		return nil, err
 	}
-	return disallowedHostsResponse(b.cache), nil
-}
 
-// disallowedHostsResponse returns a response that warns about the integrations, directories and signers whose hosts are not in allowed_hosts. It
-// returns nil if all hosts are allowed.
-func disallowedHostsResponse(cache *store.Cache) *logical.Response {
-	names, hosts := cache.EntriesOnDisallowedHosts()
-	var cut []string
-	for _, kind := range []string{nounIntegrations, nounDirectories, nounSigners} {
-		if len(names[kind]) > 0 {
-			cut = append(cut, kind+" "+usererror.SomeOf(names[kind]))
-		}
+	// Damaged settings have lost their hosts, so the default ones may not allow every entry.
+	warnings := b.cache.DisallowedHostsWarnings()
+	if hosts := b.cache.Config().AllowedHosts; !slices.Equal(hosts, store.DefaultConfig().AllowedHosts) {
+		warnings = append(warnings, "allowed_hosts is kept, because the default could cut pods off, and allows those of every company: "+
+			"to change it, write the whole list")
 	}
-
-	if len(cut) == 0 {
-		return nil
-	}
-	return withWarnings(nil, []string{"allowed_hosts no longer allows the hosts of " + strings.Join(cut, " and ") +
-		", so the engine neither checks nor rotates them, and requests no tokens there: " +
-		"a write replaces the whole list, so if you still use them, run `" + store.HostsCommand(cache.Config().AllowedHosts, hosts...) + "`"})
+	return withWarnings(nil, warnings), nil
 }

@@ -101,8 +101,9 @@ func directoryFields() map[string]*framework.FieldSchema {
 	all["replace_user"] = replaceUserField("Confirm another url or username, which deletes the stored secret")
 	all["retry_refused"] = retryRefusedField()
 	all["force"] = &framework.FieldSchema{
-		Type:        framework.TypeBool,
-		Description: "For a delete: confirm it if the engine generated the directory's password, or is rotating it (default false).",
+		Type: framework.TypeBool,
+		Description: "Confirm a write after which the directory no longer serves an integration that uses it, or a delete " +
+			"if the engine generated the directory's password, or is rotating it (default false).",
 	}
 
 	all["verify_connection"] = &framework.FieldSchema{

@@ -68,6 +68,7 @@ func pathSigners(b *backend) *framework.Path {
 	fields := signerSchema()
 	fields["name"] = nameField("signer")
 	fields["replace_user"] = replaceUserField("Confirm another url while integrations use the signer, which destroys its key")
+	fields["force"] = boolField("Confirm a write after which the signer no longer serves an integration that uses it (default false).")
 	write := func(verb, summary string) *framework.PathOperation {
 		return newOperation(b.signerWrite, primaryNode, verb, "signer", summary, responses("The signer.", signerSchema()))
 	}

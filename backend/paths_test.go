@@ -16,11 +16,14 @@ import (
 func TestConfig(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
-	m.Delete("config")
+	m.Put("config", map[string]any{"allowed_hosts": "abcd.oraclecloud.com", "max_concurrent_checks": 5})
+	if warnings := m.Delete("config").Warnings; len(warnings) != 1 {
+		t.Errorf("the deletion warns %q, want that it keeps allowed_hosts", warnings)
+	}
 
 	config := m.Read("config")
-	if diff := cmp.Diff([]string{"*.oraclecloud.com"}, config["allowed_hosts"]); diff != "" {
-		t.Errorf("default allowed_hosts (-want +got):\n%s", diff)
+	if diff := cmp.Diff([]string{"abcd.oraclecloud.com"}, config["allowed_hosts"]); diff != "" {
+		t.Errorf("allowed_hosts after the deletion (-want +got):\n%s", diff)
 	}
 	mounttest.AssertExactFields(t, config, map[string]any{
 		"max_concurrent_checks":          16,
@@ -40,7 +43,7 @@ func TestRemovedHostGetsNoRequests(t *testing.T) {
 	m := mounttest.NewMount(t)
 	m.Write()
 	m.Sim.Pod().ResetLogs()
-	m.Delete("config")
+	m.Put("config", map[string]any{"allowed_hosts": "other.example.com", "force": true})
 	if status := m.Read("status/gl"); status["state"] != "unreachable" || status["reason"] != "host_not_allowed" {
 		t.Errorf("status answered %v", status)
 	}

@@ -178,7 +178,7 @@ func TestEveryFieldOfSignerIsReadBack(t *testing.T) {
 		},
 		notReadBack: map[string][]string{
 			isName:   {"name"},
-			isOption: {"replace_user"},
+			isOption: {"replace_user", "force"},
 			isOutput: {"state", "state_since", "message", "action", "warnings", "last_success_time", "certificates", "durations"},
 		},
 	})

@@ -15,8 +15,10 @@ func TestStateBeginsWhenSignerChanges(t *testing.T) {
 		change func(*mounttest.Mount)
 		reason string
 	}{
-		"disabled":     {func(m *mounttest.Mount) { m.Patch("signers/fin", map[string]any{"disabled": true}) }, "signer_disabled"},
-		"user dropped": {func(m *mounttest.Mount) { m.Patch("signers/fin", map[string]any{"allowed_usernames": "other"}) }, "not_signed"},
+		"disabled": {func(m *mounttest.Mount) { m.Patch("signers/fin", map[string]any{"disabled": true}) }, "signer_disabled"},
+		"user dropped": {func(m *mounttest.Mount) {
+			m.Patch("signers/fin", map[string]any{"allowed_usernames": "other", "force": true})
+		}, "not_signed"},
 		"refused": {func(m *mounttest.Mount) {
 			mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, false))
 			m.Put("signers/fin/check", nil)
@@ -49,7 +51,7 @@ func TestHistoryDatesChangeOfDirectory(t *testing.T) {
 		m.Advance(5 * time.Minute)
 
 		changed := mounttest.FormatTime(time.Now())
-		m.Patch("directories/fusion", map[string]any{"allowed_usernames": "other"})
+		m.Patch("directories/fusion", map[string]any{"allowed_usernames": "other", "force": true})
 		m.Advance(time.Minute)
 
 		events := m.Events()

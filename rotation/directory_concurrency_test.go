@@ -42,7 +42,7 @@ func TestConcurrentDirectoryWritesConflict(t *testing.T) {
 func TestHostRemovedDuringDirectoryVerification(t *testing.T) {
 	withDomainPod(t, func(t *testing.T, m *mounttest.Mount) {
 		mounttest.Must(t, m.Sim.Pod().Domain.SetClientSecret(mounttest.ClientID, "Second-Horse-9"))
-		m.Client.BeforeNext(mounttest.CallLookUp, func() { m.Put("config", map[string]any{"allowed_hosts": "elsewhere.example"}) })
+		m.Client.BeforeNext(mounttest.CallLookUp, func() { m.Put("config", map[string]any{"allowed_hosts": "elsewhere.example", "force": true}) })
 		m.RefusedAs(usererror.HostNotAllowed, logical.PatchOperation, "directories/d", map[string]any{"client_secret": "Second-Horse-9"})
 	})
 }

@@ -4,8 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
@@ -18,16 +16,14 @@ func TestRemovingHostWarnsOfAffectedEntries(t *testing.T) {
 	m.Write()
 
 	for _, step := range []struct {
-		operation logical.Operation
-		sent      map[string]any
-		warns     bool
+		sent  map[string]any
+		warns bool
 	}{
-		{logical.UpdateOperation, map[string]any{"allowed_hosts": "efgh.fa.us2.oraclecloud.com"}, true},
-		{logical.UpdateOperation, map[string]any{"max_concurrent_checks": 5}, false},
-		{logical.UpdateOperation, map[string]any{"allowed_hosts": "efgh.fa.us2.oraclecloud.com,localhost"}, false},
-		{logical.DeleteOperation, nil, true},
+		{map[string]any{"allowed_hosts": "efgh.fa.us2.oraclecloud.com", "force": true}, true},
+		{map[string]any{"max_concurrent_checks": 5}, false},
+		{map[string]any{"allowed_hosts": "efgh.fa.us2.oraclecloud.com,localhost"}, false},
 	} {
-		text := strings.Join(m.Ok(step.operation, "config", step.sent).Warnings, " ")
+		text := strings.Join(m.Put("config", step.sent).Warnings, " ")
 		if !step.warns && text != "" {
 			t.Errorf("%v: it warns %q", step.sent, text)
 		}

@@ -144,7 +144,7 @@ func TestWithdrawnPermissionStopsLookUps(t *testing.T) {
 			m.Put("directories/d", m.DirectoryKinds()[kind])
 			m.Write(map[string]any{"directory": "d"})
 
-			answer := m.Patch("directories/d", map[string]any{"allowed_usernames": "INT_*"})
+			answer := m.Patch("directories/d", map[string]any{"allowed_usernames": "INT_*", "force": true})
 			if text := strings.Join(answer.Warnings, " "); !strings.Contains(text, "no longer serves gl") {
 				t.Errorf("the write warns %q", text)
 			}
@@ -228,7 +228,7 @@ func TestDirectoryChangeReportsAffectedIntegrations(t *testing.T) {
 	}
 
 	revision := m.Read("report")["revision"]
-	answer := m.Patch("directories/d", map[string]any{"allowed_server_hosts": "elsewhere.oraclecloud.com"})
+	answer := m.Patch("directories/d", map[string]any{"allowed_server_hosts": "elsewhere.oraclecloud.com", "force": true})
 	if text := strings.Join(answer.Warnings, " "); !strings.Contains(text, "i00, i01") || !strings.Contains(text, "and 2 more") {
 		t.Errorf("the write warns %q", text)
 	}

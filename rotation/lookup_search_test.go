@@ -60,7 +60,7 @@ func TestSearchHasUsersOfOneDirectoryThatItPermits(t *testing.T) {
 		for _, name := range []string{"API_1", "API_3"} {
 			m.Put("integrations/"+name, fields{"directory": "second"})
 		}
-		m.Put("directories/idm", fields{"allowed_usernames": "API_0,API_4,API_5," + mounttest.User})
+		m.Put("directories/idm", fields{"allowed_usernames": "API_0,API_4,API_5," + mounttest.User, "force": true})
 
 		var asked []string
 		m.Client.After(func(call *mounttest.Call) {
@@ -83,7 +83,7 @@ func TestPermissionThatEndsDuringRoundStopsSearch(t *testing.T) {
 		throttle(m, 1)
 		beginRound(m)
 		m.Advance(time.Second)
-		m.Put("directories/idm", fields{"allowed_usernames": "API_0," + mounttest.User})
+		m.Put("directories/idm", fields{"allowed_usernames": "API_0," + mounttest.User, "force": true})
 		m.Sim.Pod().ResetLogs()
 		m.Advance(round)
 

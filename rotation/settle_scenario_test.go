@@ -131,7 +131,7 @@ func hideDates(f *tracer) {
 func setForeignPassword(f *tracer) { mounttest.Must(f.t, f.pod.SetPassword(f.user, foreignPassword)) }
 
 func withdrawPermission(f *tracer) {
-	f.Patch("directories/idm", fields{"allowed_usernames": "NOBODY"})
+	f.Patch("directories/idm", fields{"allowed_usernames": "NOBODY", "force": true})
 }
 
 // ignoreChanges makes Fusion confirm password changes without applying them.

@@ -39,7 +39,9 @@ func (w *Writer) WriteDirectory(ctx context.Context, p patch.Directory) (Directo
 	if err := store.CheckCrossPodOverwrite(w.cache, ref, old, change.Entry); err != nil {
 		return DirectoryWriteResult{}, err
 	}
-	change.Warnings = append(change.Warnings, w.cache.AllowlistExclusionWarnings(ref, old, change.Entry)...)
+	if !p.Force {
+		change.MissingConfirmationErr = cmp.Or(change.MissingConfirmationErr, store.CheckNoneExcluded(w.cache, ref, old, change.Entry))
+	}
 	return w.writeDirectory(ctx, p.Options, old, change)
 }
 

@@ -171,7 +171,7 @@ func TestDryRunAgreesWithRotation(t *testing.T) {
 			m.Patch("integrations/gl", fields{"disabled": true, "pause_reason": "test", "paused_until": mounttest.FormatTime(time.Now().Add(time.Hour))})
 		}},
 		"excluded user": {mounttest.ThroughDomain, usererror.RotationFailed, func(m *mounttest.Mount) {
-			m.Patch("directories/idm", fields{"allowed_usernames": "OTHER"})
+			m.Patch("directories/idm", fields{"allowed_usernames": "OTHER", "force": true})
 		}},
 		"shared account": {mounttest.ThroughDomain, usererror.RotationFailed, func(m *mounttest.Mount) {
 			m.Put("directories/own", m.FusionFields(fields{"username": mounttest.User, "password": mounttest.Password, "verify_connection": false}))
@@ -185,7 +185,7 @@ func TestDryRunAgreesWithRotation(t *testing.T) {
 			m.Put("check/gl", nil)
 		}},
 		"host not allowed": {mounttest.ThroughFusion, usererror.RotationFailed, func(m *mounttest.Mount) {
-			m.Put("config", fields{"allowed_hosts": "pod.invalid"})
+			m.Put("config", fields{"allowed_hosts": "pod.invalid", "force": true})
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {

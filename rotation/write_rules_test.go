@@ -132,7 +132,7 @@ func endpointIsChecked(m *mounttest.Mount, k kind) {
 }
 
 func removedHostIsReported(m *mounttest.Mount, k kind) {
-	wantWarning(m.T, m.Put("config", fields{"allowed_hosts": "127.0.0.1"}), k.name())
+	wantWarning(m.T, m.Put("config", fields{"allowed_hosts": "127.0.0.1", "force": true}), k.name())
 }
 
 func usersArePermitted(m *mounttest.Mount, k kind) {
@@ -140,7 +140,7 @@ func usersArePermitted(m *mounttest.Mount, k kind) {
 		for _, sent := range []fields{{"allowed_usernames": "API_\u200b"}, {"allowed_integrations": "a/b"}, {"allowed_server_hosts": "*:8443"}} {
 			m.RefusedAs(usererror.Invalid, patch, k.path, sent)
 		}
-		wantWarning(m.T, m.Patch(k.path, fields{"allowed_usernames": "*@*", "allowed_integrations": "a-*"}), "allowed_usernames")
+		wantWarning(m.T, m.Patch(k.path, fields{"allowed_usernames": "*@*", "allowed_integrations": "a-*", "force": true}), "allowed_usernames")
 		mentions(m.T, fmt.Sprint(m.Read(k.path)["allowed_integrations"]), "a-*")
 		return
 	}
@@ -158,7 +158,7 @@ func usersArePermitted(m *mounttest.Mount, k kind) {
 	for _, path := range []string{"signers/fin", "directories/iam"} {
 		for _, limit := range limits {
 			m.RestoreSnapshot(stored)
-			wantWarning(m.T, m.Patch(path, fields{limit[0]: limit[1]}), k.name())
+			wantWarning(m.T, m.Patch(path, fields{limit[0]: limit[1], "force": true}), k.name())
 			m.Delete(k.path)
 			m.RefusedAs(usererror.NotPermitted, write, k.path, entry, limit[0])
 		}

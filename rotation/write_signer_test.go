@@ -48,7 +48,7 @@ func TestTokensReachOnlyListedAddresses(t *testing.T) {
 
 	listAlias(m)
 	m.Put("integrations/x", tokenOnly(m, "API_X", fields{"server_url": mounttest.Alias(m.Sim.URL())}))
-	wantWarning(t, m.Patch("signers/fin", fields{"allowed_server_hosts": "localhost,127.*"}), "integrations x")
+	wantWarning(t, m.Patch("signers/fin", fields{"allowed_server_hosts": "localhost,127.*", "force": true}), "integrations x")
 	m.RefusedAs(usererror.NotPermitted, read, "token/x", nil)
 }
 
@@ -108,14 +108,14 @@ func TestAllowlistsApplyAtOnceAndKeepOtherTokens(t *testing.T) {
 	t.Parallel()
 	m := newMountWithEachKind(t)
 	token := m.Read("token/keyless")["token"]
-	answer := m.Patch("signers/fin", fields{"allowed_integrations": "key*", "allowed_usernames": "API_*,INT_*"})
+	answer := m.Patch("signers/fin", fields{"allowed_integrations": "key*", "allowed_usernames": "API_*,INT_*", "force": true})
 	if answer.Data["state"] != "ok" || m.Read("token/keyless")["token"] != token {
 		t.Errorf("the permitted token did not survive; the signer is %v", answer.Data["state"])
 	}
 
 	m.RefusedAs(usererror.NotPermitted, read, "token/single", nil)
 
-	m.Patch("directories/iam", fields{"allowed_integrations": "key*"})
+	m.Patch("directories/iam", fields{"allowed_integrations": "key*", "force": true})
 	m.RefusedAs(usererror.RotationFailed, write, "rotate/single", nil)
 	if keys := fmt.Sprint(m.List("creds/")["keys"]); keys != "[single twins]" {
 		t.Errorf("creds/ lists %s", keys)

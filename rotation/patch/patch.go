@@ -38,6 +38,7 @@ type Options struct {
 	ReplaceOnlyIfRefused bool   // replace the password only if Oracle refuses it; never try one that the account had earlier
 	RetryRefused         bool   // try the password even if Oracle refused it before, within the operator's login budget
 	ReplaceUser          bool   // the operator confirms a write that cannot be undone; see replace_user.go
+	Force                bool   // the administrator confirms that a directory or signer no longer serves integrations that use it
 }
 
 // isCleared reports whether a text field was sent as null or empty.

@@ -59,7 +59,8 @@ func NewHostNotAllowedError(hosts []string, field, address string) error {
 		place = " with that host in place of the dots"
 	}
 	return usererror.New(usererror.HostNotAllowed, "allowed_hosts does not allow the host of %s: "+
-		"if it is yours, ask an administrator to write the whole list with it, as in `%s`%s", field, HostsCommand(hosts, host), place)
+		"if it is yours, ask an administrator to write the whole list with it, as in `%s`%s", field,
+		shell.AnyMount.Write("config", hostsField(hosts, host)), place)
 }
 
 // isHostSafeToPrint reports whether host is clearly a host name or an IP address, and not a password sent in the wrong field.
@@ -67,9 +68,9 @@ func isHostSafeToPrint(host string) bool {
 	return strings.HasSuffix(host, ".oraclecloud.com") || host == "localhost" || net.ParseIP(host) != nil
 }
 
-// HostsCommand returns the command that writes allowed_hosts with further hosts at its end.
-func HostsCommand(hosts []string, more ...string) string {
-	return shell.AnyMount.Write("config", "allowed_hosts="+shell.Quote(strings.Join(slices.Concat(hosts, more), ",")))
+// hostsField returns the argument of the vault command that writes allowed_hosts with further hosts at its end.
+func hostsField(hosts []string, more ...string) string {
+	return "allowed_hosts=" + shell.Quote(strings.Join(slices.Concat(hosts, more), ","))
 }
 
 // hostName returns the host of a valid address without its port.

@@ -55,7 +55,7 @@ func (c Config) EffectiveLookupPeriod() time.Duration {
 	return *c.LookupPeriod
 }
 
-// ResetConfig restores the default settings. It works even if the stored settings are damaged.
+// ResetConfig restores the default settings, except those whose loss would do harm. It works even if the stored settings are damaged.
 func (s *Store) ResetConfig(ctx context.Context) error {
 	if err := s.deleteIfDamaged(ctx, ConfigRef()); err != nil {
 		return err
@@ -63,6 +63,7 @@ func (s *Store) ResetConfig(ctx context.Context) error {
 
 	return s.ChangeConfig(ctx, func(old Config) (Config, error) {
 		settings := DefaultConfig()
+		settings.AllowedHosts = old.AllowedHosts        // the default could cut pods off, and allows those of every company
 		if old.AuditRetention > DefaultAuditRetention { // shortening the retention would delete audit events
 			settings.AuditRetention = old.AuditRetention
 		}

@@ -99,29 +99,6 @@ func CheckUnreferenced(c *Cache, ref Reference) error {
 	return c.checkReferencesKnown(ref)
 }
 
-// EntriesOnDisallowedHosts returns the names of the entries whose hosts are not in allowed_hosts, and those hosts. The keys of names are
-// kinds of entry, such as "signers".
-func (c *Cache) EntriesOnDisallowedHosts() (names map[string][]string, hosts []string) {
-	allowed := c.Config().AllowedHosts
-	refs := c.Find(func(entry Entry) bool {
-		if entry.Endpoint().URL == "" { // the entry is unreadable
-			return false
-		}
-		addresses := disallowedEndpoints(allowed, entry)
-		for _, address := range addresses {
-			hosts = append(hosts, hostName(address.URL))
-		}
-		return len(addresses) > 0
-	})
-
-	names = map[string][]string{}
-	for _, ref := range refs {
-		names[ref.collectionPath()] = append(names[ref.collectionPath()], ref.Name)
-	}
-	slices.Sort(hosts)
-	return names, slices.Compact(hosts)
-}
-
 // Labels returns the label of each reference.
 func Labels(refs []Reference) []string {
 	all := make([]string, len(refs))

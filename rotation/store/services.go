@@ -65,21 +65,6 @@ func CheckCrossPodOverwrite(c *Cache, ref Reference, old, next SignerOrDirectory
 		"and destroy the credential that it uses for %s: choose another name for the new %[1]s", ref.Noun(), ref.Name, usererror.SomeOf(excluded))
 }
 
-// AllowlistExclusionWarnings returns a warning with the command that restores the allowlists, if a write has excluded integrations that use
-// the signer or directory. It returns none if the URL changed, because the excluded users may belong to the old identity domain.
-func (c *Cache) AllowlistExclusionWarnings(ref Reference, old, next SignerOrDirectory) []string {
-	excluded := c.newlyExcludedIntegrations(ref, old, next)
-	if len(excluded) == 0 || old.Endpoint().URL != next.Endpoint().URL {
-		return nil
-	}
-
-	warning := "a write replaces the whole list, so this one has excluded " + usererror.SomeOf(excluded) + ": if you meant to add values, "
-	if command, ok := next.Allowlists().PatchCommand(ref.Path(), next.Allowlists().Union(old.Allowlists())); ok {
-		return []string{warning + "run `" + command + "`"}
-	}
-	return []string{warning + "write the earlier ones again with them"}
-}
-
 // newlyExcludedIntegrations returns the integrations that use the signer or directory at ref, and have an account for which next permits
 // less than old.
 func (c *Cache) newlyExcludedIntegrations(ref Reference, old, next SignerOrDirectory) []string {

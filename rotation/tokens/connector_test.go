@@ -120,8 +120,8 @@ func TestSignerWriteWarns(t *testing.T) {
 	for _, c := range []struct {
 		users, hosts string
 		warnings     int
-	}{{"API_*", "localhost", 0}, {"API_*,*@*", "localhost", 1}, {"API_*", "*", 1}, {"OTHER", "localhost", 3}} {
-		got := m.Patch("signers/fin", map[string]any{"allowed_usernames": c.users, "allowed_server_hosts": c.hosts}).Warnings
+	}{{"API_*", "localhost", 0}, {"API_*,*@*", "localhost", 1}, {"API_*", "*", 1}, {"OTHER", "localhost", 2}} {
+		got := m.Patch("signers/fin", map[string]any{"allowed_usernames": c.users, "allowed_server_hosts": c.hosts, "force": true}).Warnings
 		if len(got) != c.warnings {
 			t.Errorf("%+v: %q", c, got)
 		}

@@ -128,7 +128,7 @@ func TestAccessWithdrawnDuringAWaitServesNoToken(t *testing.T) {
 		var reader sync.WaitGroup
 		reader.Go(func() { m.RefusedAs(usererror.NotPermitted, logical.ReadOperation, "token/gl", nil) })
 		m.Advance(time.Second)
-		m.Patch("signers/fin", map[string]any{"allowed_usernames": "OTHER"})
+		m.Patch("signers/fin", map[string]any{"allowed_usernames": "OTHER", "force": true})
 		reader.Wait()
 	})
 }

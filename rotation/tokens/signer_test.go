@@ -133,7 +133,7 @@ func TestSignerPermissionsAndDeletion(t *testing.T) {
 	m.RefusedAs(usererror.InUse, logical.DeleteOperation, "signers/fin", nil, "gl")
 
 	for field, value := range map[string]any{"allowed_usernames": "API_AP", "allowed_server_hosts": "other.example"} {
-		m.Patch("signers/fin", map[string]any{field: value})
+		m.Patch("signers/fin", map[string]any{field: value, "force": true})
 		m.RefusedAs(usererror.NotPermitted, logical.ReadOperation, "token/gl", nil, field)
 		status := m.Read("status/gl")["token"].(map[string]any)
 		mounttest.AssertFields(t, field, status, map[string]any{"reason": "not_signed", "severity": "critical"})

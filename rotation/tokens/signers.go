@@ -44,7 +44,9 @@ func (m *Manager) WriteSigner(ctx context.Context, p patch.Signer) (warnings []s
 		if err := p.CheckConfirmed(old, next, m.cache.IntegrationsUsingSigner(p.Name)); err != nil {
 			return nil, err
 		}
-		warnings = append(warnings, m.cache.AllowlistExclusionWarnings(store.SignerRef(p.Name), old, next)...)
+		if err := store.CheckNoneExcluded(m.cache, store.SignerRef(p.Name), old, next); err != nil && !p.Force {
+			return nil, err
+		}
 
 		if next.Signer.URL != old.Signer.URL {
 			// Replace the keys, which the old domain still trusts. Otherwise the new server could replay signed token requests there.

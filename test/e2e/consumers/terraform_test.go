@@ -244,7 +244,7 @@ func TestTerraformDestroys(t *testing.T) {
 			t.Errorf("after delete, a read of %s gives the provider %v, %v; want neither", path, secret, err)
 		}
 	}
-	m.Delete("config").Want(http.StatusNoContent)
+	m.Delete("config").Want(http.StatusOK)
 	m.Read("config").Want(http.StatusOK)
 }
 

@@ -60,8 +60,7 @@ func TestSmokeMountStoresVerifiedPassword(t *testing.T) {
 	pod := e2etest.StartPod(t, oraclesim.User{Name: e2etest.User, Password: password})
 	m := e2etest.NewMount(t, e2etest.SharedVault(t), "")
 
-	m.Delete("config").Want(http.StatusNoContent)
-	m.Read("config").Want(http.StatusOK).Has(e2etest.Fields{"allowed_hosts": []string{"*.oraclecloud.com"}})
+	m.Write("config", e2etest.Fields{"allowed_hosts": "*.oraclecloud.com"}).Want(http.StatusNoContent)
 	m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, password)).Want(http.StatusBadRequest).HasMessage("allowed_hosts")
 	if n := len(pod.Pod().Requests()); n > 0 {
 		t.Fatalf("a host that is not allowed got %d requests", n)

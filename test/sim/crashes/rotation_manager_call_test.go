@@ -70,7 +70,7 @@ func TestRotationManagerCallRespectsGuard(t *testing.T) {
 			tr.Put("policies/default", map[string]any{"disable_automated_rotation": true, "check_period": "1h"})
 		},
 		"a host that is no longer allowed": func(tr *trial) {
-			tr.Put("config", map[string]any{"allowed_hosts": "elsewhere.oraclecloud.com"})
+			tr.Put("config", map[string]any{"allowed_hosts": "elsewhere.oraclecloud.com", "force": true})
 		},
 	} {
 		overdue.play(t, func(tr *trial) {

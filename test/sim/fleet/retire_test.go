@@ -29,7 +29,7 @@ func TestInvalidEntryCanStillBeDisabled(t *testing.T) {
 	m := newSignedPair(t)
 	m.Patch("integrations/gl", fields{"paused_until": mounttest.FormatTime(time.Now().Add(time.Hour)), "pause_reason": "update"})
 	m.SkipTime(2 * time.Hour)
-	m.Put("config", fields{"allowed_hosts": "other.example.com"})
+	m.Put("config", fields{"allowed_hosts": "other.example.com", "force": true})
 	m.Patch("signers/fin", fields{"disabled": true})
 	m.RefusedAs(usererror.Disabled, read, "token/gl", nil)
 

@@ -40,14 +40,20 @@ type exchange struct {
 // confirmations maps the lines of the recording that are refused on purpose to the field that the changelog tells users to add.
 func confirmations() map[int]string {
 	fields := map[int]string{}
-	for _, line := range []int{620, 621, 626, 627, 635, 639} {
+	for _, line := range []int{485, 488, 492, 495, 499, 502, 529, 620, 621, 626, 627, 635, 639, 657, 660, 663, 669, 672, 675, 679} {
 		fields[line] = "force"
 	}
 	return fields
 }
 
-// failures returns the lines of the recording that succeeded although they missed their goal, and that now fail. The changelog names them.
-func failures() []int { return []int{143, 144, 396, 397, 562, 609, 610, 615, 616} }
+// changedStatuses maps the lines of the recording whose status has changed on purpose, and that no field restores, to their status now.
+func changedStatuses() map[int]int {
+	statuses := map[int]int{173: http.StatusOK} // deleting config warns that it keeps the hosts
+	for _, keptPassword := range []int{143, 144, 396, 397, 562, 609, 610, 615, 616} {
+		statuses[keptPassword] = http.StatusBadRequest
+	}
+	return statuses
+}
 
 // confirmed returns the request with the field set to true.
 func (e exchange) confirmed(t *testing.T, field string) exchange {
@@ -77,8 +83,8 @@ func TestReleasedAnswersStillHold(t *testing.T) {
 		if want.Path == "history/gl" { // the recorded writes change nothing, and only a change makes an event
 			send(exchange{Operation: logical.PatchOperation, Path: "integrations/gl", Data: json.RawMessage(`{"timeout":29}`)})
 		}
-		if slices.Contains(failures(), i+1) {
-			want.Status, want.Fields = http.StatusBadRequest, nil
+		if status, changed := changedStatuses()[i+1]; changed {
+			want.Status, want.Fields = status, nil
 		}
 		got := send(want)
 		if field, refused := confirmations()[i+1]; refused {
