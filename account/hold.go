@@ -41,6 +41,11 @@ func (s Snapshot) CanBeReleased(now time.Time) bool {
 		(s.Integration.NoPassword && s.tokenChecksStopped(now))
 }
 
+// HeldWithEndedPassword reports whether a release would send a password that a directory shows as expired or replaced.
+func (s Snapshot) HeldWithEndedPassword(now time.Time) bool {
+	return s.Hold(now).Held && !s.ChecksBarred() && s.DirectoryShowsPasswordEnded()
+}
+
 // AllowRelease returns the guard's decision on the login of a release, from the directory's last report. It ignores a login in flight,
 // which ends within a minute.
 func (s Snapshot) AllowRelease(countReset bool, now time.Time) lockout.Decision {

@@ -41,8 +41,9 @@ func pathRelease(b *backend) *framework.Path {
 		HelpSynopsis: synopsis,
 		HelpDescription: `
 Works like reconcile with action=release for each held integration and fusion directory of
-the pod. Each login counts against operator_login_budget. Paused integrations are skipped.
-If the lockout guard allows no login for an account, a warning says why, and when it will.
+the pod. Each login counts against operator_login_budget. Paused integrations are skipped, and
+so are passwords that a directory shows as expired or replaced. If the lockout guard allows no
+login for an account, a warning says why, and when it will.
 
 The release tests one user at a time until Oracle accepts one, beginning with the fewest failed
 logins. If a login fails before that, it skips the users who have only one attempt left, unless
@@ -89,6 +90,10 @@ func releaseWarnings(r rotation.PodReleaseResult) (warnings []string) {
 	if len(r.Skipped) > 0 {
 		warnings = append(warnings, "no login was sent for "+ownerListText(r.Skipped)+", because Oracle accepted none, and each has only one attempt left: "+
 			"when the pod accepts logins, repeat this command; if it had no outage, run `vault read MOUNT/"+r.Skipped[0].StatusPath()+"`")
+	}
+	if len(r.Ended) > 0 {
+		warnings = append(warnings, "no login was sent for "+ownerListText(r.Ended)+", because the directory shows that the password has "+
+			"expired or was replaced: for the repair, run `vault read MOUNT/"+r.Ended[0].StatusPath()+"`")
 	}
 	if len(r.ReleasedButCritical) > 0 {
 		warnings = append(warnings, "the hold is lifted for "+ownerListText(r.ReleasedButCritical)+", but a critical problem remains: "+

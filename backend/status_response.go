@@ -150,6 +150,9 @@ func accountStatus(snapshot account.Snapshot, verdict wording.ExplainedVerdict, 
 	if snapshot.StillRefusedAfterRelease() {
 		data["release_refused"] = true
 	}
+	if snapshot.HeldWithEndedPassword(now) {
+		data["password_ended"] = true
+	}
 	if checkResults.ExcessProbed {
 		data["excess_modules"] = moduleCodes(checkResults.ExcessModules)
 	}

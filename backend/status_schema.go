@@ -44,6 +44,8 @@ func statusSchema() map[string]*framework.FieldSchema {
 		"oracle_message":   textField("With password_refused: the text with which Oracle explained its 401, which message quotes. Absent if there was none."),
 		"password_replaced": boolField("True if the directory shows that somebody has set a newer password than the stored one. " +
 			"Absent if no password is stored."),
+		"password_ended": boolField("True if the account is held, and the directory shows that its password has expired, must be changed " +
+			"or was replaced. A pod's release skips it. Absent otherwise."),
 		"password_unused": boolField("True if applications have read tokens in the last 35 days, but not the stored password. " +
 			"Absent otherwise, as for a password that is still needed."),
 		"password_retirement": textField("With a password and a signer, whether the password can be retired: needs_tokens, recently_read, " +

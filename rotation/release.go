@@ -34,6 +34,7 @@ type PodReleaseResult struct {
 	ReleasedButCritical []account.PasswordOwner // the entries that are no longer on hold, but have a critical problem
 	Denials             []ReleaseDenial         // the entries for which the guard allowed no login
 	Skipped             []account.PasswordOwner // the entries that kept their spare attempt, because another user's login failed first
+	Ended               []account.PasswordOwner // the entries that were not tested, because a directory shows their password as expired or replaced
 }
 
 // A ReleaseDenial says why a release has sent no login for an integration or directory.
@@ -87,6 +88,7 @@ type releaseDecisions struct {
 	mu      sync.Mutex
 	byOwner map[account.PasswordOwner]lockout.Decision
 	skipped []account.PasswordOwner
+	ended   []account.PasswordOwner
 }
 
 // recordSkipped records that one of the owner's accounts was not tested, to keep its spare attempt.
@@ -94,6 +96,13 @@ func (d *releaseDecisions) recordSkipped(owner account.PasswordOwner) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.skipped = append(d.skipped, owner)
+}
+
+// recordEnded records that one of the owner's accounts was not tested, because its password has expired or was replaced.
+func (d *releaseDecisions) recordEnded(owner account.PasswordOwner) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.ended = append(d.ended, owner)
 }
 
 // recordDecision records the guard's decision for one of the owner's accounts, and returns err. An error that is a denial is recorded and not
@@ -137,6 +146,8 @@ func (e *Engine) podReleaseResult(serverURL string, held, others []string, decis
 	noteHeld := func(kind account.OwnerKind, name string) {
 		owner := account.PasswordOwner{Kind: kind, Name: name}
 		switch decision, ended := decisions.byOwner[owner]; {
+		case slices.Contains(decisions.ended, owner):
+			result.Ended = append(result.Ended, owner)
 		case slices.Contains(decisions.skipped, owner):
 			result.Skipped = append(result.Skipped, owner)
 		case !ended:
@@ -202,7 +213,15 @@ func (e *Engine) heldDirectories(serverURL string) []string {
 
 // releaseAccounts tries to release the holds on accounts of one pod. The pod may still be failing, so it tests one account at a time until
 // Oracle accepts one, and after a failure it skips those that would need a reset of their count. It tests the rest concurrently.
+// It sends no password that is known to have ended.
 func (e *Engine) releaseAccounts(ctx context.Context, accounts []account.Snapshot, o ReleaseOptions, decisions *releaseDecisions) error {
+	accounts = slices.DeleteFunc(accounts, func(s account.Snapshot) bool {
+		ended := s.HeldWithEndedPassword(clock.Now())
+		if ended {
+			decisions.recordEnded(ownerOf(s))
+		}
+		return ended
+	})
 	slices.SortStableFunc(accounts, account.CompareForRelease)
 
 	var accepted, failed bool

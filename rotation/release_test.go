@@ -44,6 +44,37 @@ func TestReleaseOfPodSaysIfItSentNoLogin(t *testing.T) {
 	})
 }
 
+func TestReleaseOfPodSendsNoEndedPassword(t *testing.T) {
+	t.Parallel()
+	for reason, end := range map[string]func(*oraclesim.Pod) error{
+		"password_set_elsewhere": func(pod *oraclesim.Pod) error { return pod.SetPassword(mounttest.User, "Other-Horse-3") },
+		"password_expired":       func(pod *oraclesim.Pod) error { return pod.Expire(mounttest.User) },
+		"password_must_change":   func(pod *oraclesim.Pod) error { return pod.SetMustChange(mounttest.User, true) },
+	} {
+		t.Run(reason, func(t *testing.T) {
+			t.Parallel()
+			mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+				m.AddDirectories("domain")
+				m.Put("integrations/ap", m.Fields(fields{"username": mounttest.StandbyUser, "password": mounttest.StandbyPassword}))
+				m.Check()
+				m.Advance(10 * time.Minute)
+				mounttest.Must(t, end(m.Sim.Pod()))
+				m.Check()
+				mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: http.StatusUnauthorized, Count: 1}))
+				m.Put("check/ap", nil)
+				m.Sim.Pod().ResetLogs()
+
+				answer := m.Put("release", fields{"server_url": m.Sim.URL(), "count_reset": true})
+
+				mounttest.AssertFields(t, "the release", answer.Data, fields{"released": []string{"ap"}, "held": []string{"gl"}})
+				mentions(t, strings.Join(answer.Warnings, "\n"), "status/gl")
+				m.AssertLogins(0)
+				mounttest.AssertFields(t, "the status", m.Read("status/gl"), fields{"reason": reason})
+			})
+		})
+	}
+}
+
 func TestReleaseSaysIfItSentNoToken(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {

@@ -72,6 +72,18 @@ func TestForeignFailuresExcludeEnginesOwn(t *testing.T) {
 	}
 }
 
+func TestForeignFailuresExcludeReportedOnes(t *testing.T) {
+	t.Parallel()
+	for count, want := range map[int]int{5: 1, 4: 0, 3: 0} {
+		l := accounttest.See(accounttest.HeldTwice, accounttest.Counted(count), accounttest.Start.Add(time.Minute))
+		l.ReaderFailures = 2
+
+		if got := l.ForeignFailures(); got != want {
+			t.Errorf("two refused logins each of the engine and a proxy, and a count of %d: got %d, want %d", count, got, want)
+		}
+	}
+}
+
 func TestWrittenPasswordKeepsLockInDirectory(t *testing.T) {
 	t.Parallel()
 	p := defaultLimits

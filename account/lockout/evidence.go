@@ -46,13 +46,14 @@ func (l Ledger) AttemptsBeforeLockout() (left int, known bool) {
 	return max(0, *threshold-failures), true
 }
 
-// ForeignFailures returns how many of the failed logins that the directory counts must have come from other clients.
+// ForeignFailures returns how many of the failed logins that the directory counts must have come from other clients. The failures that
+// readers have reported are not among them.
 func (l Ledger) ForeignFailures() int {
 	status, fresh := l.FreshStatus()
 	if !fresh || status.FailedLoginCount == nil {
 		return 0
 	}
-	return max(0, *status.FailedLoginCount-l.Observation.PriorChargeCount)
+	return max(0, *status.FailedLoginCount-l.Observation.PriorChargeCount-l.ReaderFailures)
 }
 
 // DirectoryPredictsRefusal reports whether the directory shows that the next login would be refused. That is always so for an inactive user.

@@ -71,6 +71,8 @@ type Status struct {
 	OracleMessage string `json:"oracle_message"`
 	// DirectoryHasNewerPassword means that the directory shows a newer password than the stored one.
 	DirectoryHasNewerPassword bool `json:"password_replaced"`
+	// PasswordEnded is set if the account is held, and no release can help, because its password has expired or was replaced.
+	PasswordEnded bool `json:"password_ended"`
 
 	DirectoryView DirectoryUserStatus      `json:"directory_view"`
 	Users         []account.UserAuditFacts `json:"audit_users"` // the current user, then the standby; nil if the status is unreadable

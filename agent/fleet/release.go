@@ -15,9 +15,22 @@ import (
 //
 // If the selection has all held integrations of a pod, the engine releases that pod first. It knows each user's count, and so spares the last
 // attempts while the pod is still failing.
-func ReleaseTasks(e *engine.Client, all estate.Snapshot, selected []estate.Status, countReset bool) []Task {
+func ReleaseTasks(e *engine.Client, all estate.Snapshot, selected []estate.Status, o ReleaseOptions) []Task {
 	pods := wholePodReleases(all, selected)
-	return append(releaseDirectories(e, all, selected, pods, countReset), Tasks(selected, release(e, pods, countReset))...)
+	return append(releaseDirectories(e, all, selected, pods, o.CountReset), Tasks(selected, release(e, pods, o))...)
+}
+
+// ReleaseOptions configure ReleaseTasks.
+type ReleaseOptions struct {
+	CountReset bool // the operator states that Oracle has reset its failure counts
+	// OneByName means that the operator has named a single integration. Only then is a password sent that the directory shows as ended,
+	// because somebody may have set the same one again.
+	OneByName bool
+}
+
+// sides returns the accounts of s that the command tests.
+func (o ReleaseOptions) sides(s estate.Status) []account.Side {
+	return slices.DeleteFunc(sidesToRelease(s), func(side account.Side) bool { return !o.OneByName && accountOn(side, s).PasswordEnded })
 }
 
 // ReleaseNeedsOthers reports whether ReleaseTasks needs every integration of the mounts, and not only the selected ones that named holds.
@@ -27,16 +40,20 @@ func ReleaseNeedsOthers(named estate.Snapshot) bool {
 }
 
 // release returns the action that releases one integration, unless the release of its pod has done so.
-func release(e *engine.Client, pods podReleases, countReset bool) Action {
+func release(e *engine.Client, pods podReleases, o ReleaseOptions) Action {
 	return func(ctx context.Context, selected estate.Status, dryRun bool) Result {
 		if len(sidesToRelease(selected)) == 0 {
 			return Resultf(Unchanged, "is not held")
 		}
+		if len(o.sides(selected)) == 0 {
+			return Resultf(Skipped, "no login was sent, because the password has expired or was replaced: %s", selected.Message).
+				WithDefaultRepairCommand(selected.RepairCommand)
+		}
 		if dryRun {
-			return planRelease(ctx, e, selected, countReset)
+			return planRelease(ctx, e, selected, o)
 		}
 
-		pod, err := pods.run(ctx, e, selected.Mount, selected.ServerURL, countReset)
+		pod, err := pods.run(ctx, e, selected.Mount, selected.ServerURL, o.CountReset)
 		if err != nil {
 			return Failure(err)
 		}
@@ -46,7 +63,7 @@ func release(e *engine.Client, pods podReleases, countReset bool) Action {
 		}
 
 		var warnings []string
-		for _, side := range sidesToRelease(s) {
+		for _, side := range o.sides(s) {
 			before, now := accountOn(side, selected), accountOn(side, s)
 			inPodRelease := slices.Contains(pod.Held, s.Name)
 			if now.RefusedLogins > before.RefusedLogins || (inPodRelease && isLater(now.LastCheck, before.LastCheck)) {
@@ -59,7 +76,7 @@ func release(e *engine.Client, pods podReleases, countReset bool) Action {
 			}
 
 			var more []string
-			s, more, err = writeAndParseStatus(ctx, e, s, "reconcile", releaseFields(side, countReset))
+			s, more, err = writeAndParseStatus(ctx, e, s, "reconcile", releaseFields(side, o.CountReset))
 			if err != nil {
 				return Failure(err)
 			}
@@ -90,10 +107,10 @@ func isReleaseInconclusive(s estate.Status) bool {
 }
 
 // planRelease is the dry run of Release.
-func planRelease(ctx context.Context, e *engine.Client, s estate.Status, countReset bool) Result {
+func planRelease(ctx context.Context, e *engine.Client, s estate.Status, o ReleaseOptions) Result {
 	result := Resultf(Planned, "would test each held account with one login")
-	for _, side := range sidesToRelease(s) {
-		warnings, err := DryRun(e.Write)(ctx, s.Mount, "reconcile/"+s.Name, releaseFields(side, countReset), nil)
+	for _, side := range o.sides(s) {
+		warnings, err := DryRun(e.Write)(ctx, s.Mount, "reconcile/"+s.Name, releaseFields(side, o.CountReset), nil)
 		if err != nil {
 			return Failure(err)
 		}

@@ -30,16 +30,28 @@ type Rotator struct {
 	IsPodRefreshRecovery bool
 }
 
-// Rotate is the action that rotates an integration once. For a pair of accounts, the previous password stays valid.
-func (r Rotator) Rotate(ctx context.Context, s estate.Status, dryRun bool) Result {
+// Rotate returns the action that rotates an integration of the selection once. For a pair of accounts, the previous password stays valid.
+func (r Rotator) Rotate(selection Selection) Action {
+	return func(ctx context.Context, s estate.Status, dryRun bool) Result {
+		// Whoever names an integration wants it rotated. A wider selection must be able to succeed although some have no password.
+		withoutPassword := Unchanged
+		if selection.NamesExactly(s) {
+			withoutPassword = Skipped
+		}
+		return r.rotateOnce(ctx, s, withoutPassword, dryRun)
+	}
+}
+
+// rotateOnce rotates an integration. If that has no password, the result has the outcome withoutPassword.
+func (r Rotator) rotateOnce(ctx context.Context, s estate.Status, withoutPassword Outcome, dryRun bool) Result {
 	settings, err := readIntegrationSettings(ctx, r.Engine, s)
 	switch {
 	case err != nil:
 		return Failure(err)
 	case s.HasClientSecret():
-		return Resultf(Unchanged, "has a client secret, which the engine does not regenerate")
+		return Resultf(withoutPassword, "has a client secret, which the engine does not regenerate")
 	case !settings.HasPassword:
-		return Resultf(Unchanged, "has no password")
+		return Resultf(withoutPassword, "has no password")
 	case settings.Directory == "" && !settings.SelfManaged:
 		return Resultf(Skipped, "cannot be rotated until it has a directory: name one with `%s`",
 			shell.Mount(s.Mount).Patch("integrations/"+s.Name, "directory=NAME"))

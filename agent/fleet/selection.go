@@ -34,6 +34,13 @@ func (s Selection) OnlyNames() bool {
 	return !s.All && len(slices.Concat(s.Pods, s.Owners, s.Directories, s.Signers, s.States)) == 0 && !slices.ContainsFunc(s.Names, isPattern)
 }
 
+// NamesExactly reports whether the selection has the integration's whole name, and not merely a pattern or another criterion that matches it.
+func (s Selection) NamesExactly(status estate.Status) bool {
+	return slices.ContainsFunc(s.Names, func(name string) bool {
+		return strings.EqualFold(name, status.Name) || strings.EqualFold(name, status.Mount+"/"+status.Name)
+	})
+}
+
 // Validate returns an error if the selection has no criterion or an invalid one.
 func (s Selection) Validate() error {
 	if s.IsZero() {

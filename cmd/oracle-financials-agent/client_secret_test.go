@@ -51,6 +51,9 @@ func TestCommandsWithClientSecret(t *testing.T) {
 
 		want("status ap", 0, "from a client secret")
 		want("rotate --all --yes", 0, "does not regenerate")
+		want("rotate a* --yes --before now", 0, "does not regenerate")
+		want("rotate ap --yes --before now", 2, "does not regenerate")
+		want("rotate "+siteMount+"/AP --dry-run", 2, "does not regenerate")
 		want("retire --all --yes --invalidate", 0, "the client secret stays")
 		want("set --all signer=fin", 0, "nothing was set")
 		want("set --all client_secret=x", 3, "client_secret=@FILE")

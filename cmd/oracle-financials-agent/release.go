@@ -21,12 +21,14 @@ passwords are right, for example after an outage. After an environment refresh, 
 Each rejected login brings the account closer to a lock, and counts against the policy's
 operator_login_budget. If you select all integrations of a pod, the command tests one user at a time
 until Oracle accepts one. After a failure, it skips users with only one attempt left. It then also
-releases the pod's directories of type fusion.` + operatorHelp,
+releases the pod's directories of type fusion. Unless you name a single integration, the command
+skips passwords that a directory shows as expired or replaced.` + operatorHelp,
 		Example: `  oracle-financials-agent release gl-prod
   oracle-financials-agent release --pod abcd.fa.us2.oraclecloud.com`,
 		Args: selectionArgs(&selection),
 		RunE: s.onSelection(&selection, fleet.ReleaseNeedsOthers, func(ctx context.Context, c *connection, t targets) ([]fleet.Result, error) {
-			return c.runTasks(ctx, fleet.ReleaseTasks(c.engine, t.all, t.selected, countReset)), nil
+			options := fleet.ReleaseOptions{CountReset: countReset, OneByName: len(selection.Names) == 1 && selection.OnlyNames()}
+			return c.runTasks(ctx, fleet.ReleaseTasks(c.engine, t.all, t.selected, options)), nil
 		}),
 	}
 

@@ -42,7 +42,7 @@ var internalFields = map[string][]string{
 	"/move/{name}":         {"after", "next", "results"},
 	"/status/{name}": {
 		"audit_users", "event_seq", "no_result", "oracle_message", "password_invalidated", "password_logins_may_have_ended", "password_refused",
-		"password_replaced", "password_retirement", "password_unused", "release_refused", "roles_change", "rules",
+		"password_ended", "password_replaced", "password_retirement", "password_unused", "release_refused", "roles_change", "rules",
 	},
 	"/sweep": {"checked", "due", "failed", "remaining", "results", "rotated", "skipped"},
 }

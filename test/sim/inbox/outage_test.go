@@ -176,7 +176,7 @@ func (s *site) runRelease(dryRun bool) fleet.Report {
 	s.readReport()
 	all := s.snapshot()
 	runner := fleet.Runner{Limits: fleet.ConcurrencyLimits{MaxConcurrentTasks: 4, MaxConcurrentTasksPerPod: 4}, DryRun: dryRun}
-	return fleet.Report{Results: runner.Run(s.T.Context(), fleet.ReleaseTasks(s.engine, all, all.Statuses(), false))}
+	return fleet.Report{Results: runner.Run(s.T.Context(), fleet.ReleaseTasks(s.engine, all, all.Statuses(), fleet.ReleaseOptions{}))}
 }
 
 // releaseByAgent runs the agent's command during the outage, which costs one user its spare attempt, and again after it.
