@@ -80,8 +80,25 @@ seconds, and then gets 503 too.
 			"After accepted the engine forgets the reported logins, and earlier ones that got no response or used another password.",
 	}
 
+	path.Fields["reader_id"] = &framework.FieldSchema{
+		Type:  framework.TypeString,
+		Query: true,
+		Description: "With watch: a random text of up to 64 characters that tells the reader from its replicas. " +
+			"The response then has login_limit.",
+	}
+
+	path.Fields["own_failed_logins"] = &framework.FieldSchema{
+		Type:  framework.TypeInt,
+		Query: true,
+		Description: "With reader_id: how many logins of this reader alone have failed, without a rejected test. " +
+			"The engine adds up those of all readers.",
+	}
+
 	return path
 }
+
+// maxReaderIDLength limits reader_id, which the engine keeps in memory.
+const maxReaderIDLength = 64
 
 // credsSchema returns the fields of a response from creds.
 func credsSchema() map[string]*framework.FieldSchema {
@@ -128,8 +145,13 @@ func credsSchema() map[string]*framework.FieldSchema {
 		},
 		"reported_logins": {
 			Type: framework.TypeInt,
-			Description: "Only with watch: the highest refused_logins since the last accepted login, up to 3. " +
+			Description: "Only with watch: the failed logins of all readers since the last accepted login, up to 3. " +
 				"A reader that starts must count them as its own.",
+		},
+		"login_limit": {
+			Type: framework.TypeInt,
+			Description: "Only with reader_id: how many logins the reader may have in flight during the next second. " +
+				"It is 2 for a reader that has been busy alone, 0 while others need the account's remaining attempts, and otherwise 1.",
 		},
 	}
 
@@ -206,8 +228,12 @@ func (b *backend) readCredentialAndRecordUse(ctx context.Context, req request) (
 
 // watchPassword passes the reader's report to the engine, and returns the integration with the state of its password.
 func (b *backend) watchPassword(ctx context.Context, req request) (store.IntegrationEntry, rotation.PasswordUsability, error) {
-	// The history names the reader as the actor of its report about failed logins, and of a check that the report starts.
 	report := parseReaderReport(req)
+	if len(report.ReaderID) > maxReaderIDLength {
+		return store.IntegrationEntry{}, rotation.PasswordUsability{}, usererror.BadRequest("reader_id must have at most %d characters", maxReaderIDLength)
+	}
+
+	// The history names the reader as the actor of its report about failed logins, and of a check that the report starts.
 	if report.CredentialVersion > 0 {
 		report.Actor = req.actor
 		_, entity := identifyCaller(b.System(), req.Request)
@@ -245,6 +271,8 @@ func parseReaderReport(req request) rotation.FailedLoginReport {
 	doubted := get(req.fields, "doubted_version", 0)
 	report := rotation.FailedLoginReport{CredentialVersion: cmp.Or(refused, doubted)}
 	report.FailedLogins = get(req.fields, "refused_logins", 0)
+	report.ReaderID = get(req.fields, "reader_id", "")
+	report.OwnFailedLogins = min(max(get(req.fields, "own_failed_logins", 0), 0), lockout.MaxInARow)
 	report.LastFailureAge = time.Duration(min(max(get(req.fields, "refused_age", 0), 0), math.MaxInt32)) * time.Second
 	switch get(req.fields, "test_result", "") {
 	case "refused":
@@ -293,6 +321,9 @@ func (b *backend) credsRead(ctx context.Context, req request) (*logical.Response
 		data["password_state"] = string(watch.State)
 		data["failed_logins"] = watch.FailedLogins
 		data["reported_logins"] = watch.ApplicationFailedLogins
+		if get(req.fields, "reader_id", "") != "" {
+			data["login_limit"] = watch.LoginLimit
+		}
 		if entry.Standby != nil {
 			data["standby_username"] = entry.Standby.Username
 		}

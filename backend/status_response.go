@@ -75,6 +75,10 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 	addDescriptiveFields(data, entry)
 	addMoveToTokens(data, snapshot, now)
 	addRotation(data, snapshot, now)
+	if !snapshot.Integration.NoPassword && b.cache.HadUnsafeReplicas(snapshot.Integration.Name, now) {
+		warnings, _ := data["warnings"].([]string)
+		data["warnings"] = append(warnings, unsafeReplicasWarning)
+	}
 
 	if snapshot.Standby != nil && entry.Standby != nil {
 		standby := *snapshot.Standby
@@ -82,6 +86,9 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 	}
 	return data
 }
+
+const unsafeReplicasWarning = "in the last day, more than three proxies or clients sent this password at the same time, so they can lock " +
+	"the account when it expires or changes: give the integration a signer, so that they use tokens"
 
 // addMoveToTokens adds the fields that say how far applications have moved from the password to tokens.
 func addMoveToTokens(data map[string]any, s account.Snapshot, now time.Time) {

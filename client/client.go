@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"net/http"
@@ -74,11 +75,12 @@ type Options struct {
 	// Base sends the requests (default: a clone of http.DefaultTransport that speaks only HTTP/1.1). Set it to trust your own certificate
 	// authority or to use a network proxy. If it speaks HTTP/2, set its HTTP2.SendPingTimeout, or a dropped connection stops all requests.
 	Base http.RoundTripper
-	// MaxInFlight is how many requests may wait for a response at the same time (default: 2 with a password, or 1 while Vault does not
-	// answer; 32 with a token). If a password expires or is changed outside Vault, Oracle refuses every request in flight. About five
+	// MaxInFlight is how many requests may wait for a response at the same time. The default is 32 with a token. With a password it is 2,
+	// or 1 while other processes are busy with that password, or Vault does not answer. To find that out, a Client with concurrent requests
+	// reads Vault about once a second. If a password expires or is changed outside Vault, Oracle refuses every request in flight. About five
 	// refusals, counted across all processes, lock the account. So with 3, the repair needs a reset of Oracle's count, and more can lock any
-	// account with a password, also one of a pair. Until Oracle has accepted a new credential, the limit starts at one and doubles every two
-	// seconds without a response.
+	// account with a password, also one of a pair. So can a limit of 2 in several processes. Until Oracle has accepted a new credential, the
+	// limit starts at one and doubles every two seconds without a response.
 	MaxInFlight int
 	// NoTimeout ignores the credential's Timeout, for requests that may take any time or have their own limit.
 	NoTimeout bool
@@ -103,6 +105,7 @@ type Options struct {
 // Client calls Oracle with one credential. Any number of goroutines may use it.
 type Client struct {
 	options Options
+	id      string // tells the engine this Client from its replicas
 
 	queue chan struct{} // a lock that keeps requests in order while they wait because MaxInFlight is reached
 
@@ -194,6 +197,7 @@ func New(options Options) (*Client, error) {
 
 	return &Client{
 		options: options,
+		id:      rand.Text(),
 		queue:   make(chan struct{}, 1),
 		changed: make(chan struct{}),
 		paths:   pathHolds{},

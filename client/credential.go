@@ -47,7 +47,13 @@ type Credential struct {
 	// engineCountsTests means that the engine counts a reader's refused test among its own logins. It is false for a token, and for a
 	// password that was read through a Vault that cannot send a query, and so cannot report a test.
 	engineCountsTests bool
+	// loginLimit is how many logins the engine allows this Client beside its replicas. It applies only if hasLoginLimit is set.
+	loginLimit    int
+	hasLoginLimit bool
 }
+
+// hasFailuresInVault reports whether the engine counts failed logins that an accepted one would clear.
+func (c Credential) hasFailuresInVault() bool { return c.engineFailures+c.readerFailures > 0 }
 
 // passwordState is the password_state field of Vault's creds/ path. It is empty for a token, and for a read without watch=true.
 type passwordState string
@@ -161,6 +167,10 @@ func (f *fields) passwordInto(c *Credential) {
 	if c.engineCountsTests {
 		c.engineFailures = int(f.number("failed_logins"))
 		c.readerFailures = int(f.number("reported_logins"))
+	}
+	_, c.hasLoginLimit = f.data["login_limit"]
+	if c.hasLoginLimit {
+		c.loginLimit = int(f.number("login_limit"))
 	}
 }
 

@@ -136,7 +136,7 @@ func (c *Client) exchange(caller context.Context, request *http.Request, l *logi
 
 	// Send the request, and record what it shows. Proof of an accepted login matters only to a test, or after failed logins.
 	response, err := c.options.Base.RoundTrip(outgoing)
-	skipProof := !l.testsCredential && len(l.earlier) == 0 && l.credential.engineFailures == 0
+	skipProof := !l.testsCredential && len(l.earlier) == 0 && !l.credential.hasFailuresInVault()
 	x := evidence.Exchange{
 		Request:   outgoing,
 		Sent:      progress.maybeSent(err),

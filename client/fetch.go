@@ -78,6 +78,7 @@ func (c *Client) fetchPath(ctx context.Context, path string, arguments url.Value
 // arguments returns the query for the next Vault read. The engine ignores parameters that do not apply. The caller must hold c.mu.
 func (c *Client) arguments(now time.Time) url.Values {
 	arguments := url.Values{"watch": {"true"}}
+	c.addReplicaArguments(arguments)
 	if minTTL := c.minTTL(now); minTTL > 0 {
 		arguments.Set("min_ttl", strconv.Itoa(int(minTTL.Seconds())))
 	}

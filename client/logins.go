@@ -34,6 +34,7 @@ const (
 // A charge is a login that Oracle may count towards a lock.
 type charge struct {
 	testsCredential bool // the login is the Client's own test (see tester.go), and no request of the application
+	ofOtherProcess  bool // Vault has reported the login, or another Client may have sent it
 	kind            chargeKind
 	failedAt        time.Time
 }
@@ -106,6 +107,13 @@ func (cs *charges) add(n int, kind chargeKind, at time.Time) {
 	}
 }
 
+// addOfOthers adds n refused logins of other processes, or none if n is negative.
+func (cs *charges) addOfOthers(n int, at time.Time) {
+	for range min(n, maxCharges) {
+		cs.fail(&charge{ofOtherProcess: true}, refused, at)
+	}
+}
+
 // A login is one request with the credential. Its charge is guarded by Client.mu.
 type login struct {
 	*charge
@@ -139,8 +147,9 @@ func (cc *cachedCredential) begin(path string, now time.Time) *login {
 // spent reports whether failed and running logins have used up the password's budget.
 func (cc *cachedCredential) spent() bool { return !cc.byToken() && len(cc.charges) >= cc.budget }
 
-// blocked reports whether failed logins keep the next request from being sent, if most requests may be in flight.
-func (cc *cachedCredential) blocked(most int) bool {
+// blocked reports whether failed logins keep the next request from being sent, if most requests may be in flight. The engine may allow
+// fewer, namely shared, and has then counted its own logins already.
+func (cc *cachedCredential) blocked(most, shared int) bool {
 	if cc.byToken() {
 		return false
 	}
@@ -148,7 +157,12 @@ func (cc *cachedCredential) blocked(most int) bool {
 		return true
 	}
 
-	taken := cc.charges.count(failed) + min(cc.charges.count(byEngine), cc.budget-1)
+	taken := cc.charges.count(failed)
+	if shared < most {
+		most = shared
+	} else {
+		taken += min(cc.charges.count(byEngine), cc.budget-1)
+	}
 
 	// Lost answers alone must not stop a Client whose tests are slow, or prove nothing.
 	if !cc.charges.has(answered) {

@@ -236,18 +236,18 @@ func (c *Client) inherit(next *cachedCredential, now time.Time) {
 	old := c.cached
 	if old.failedAfter(next.Credential) {
 		for _, earlier := range old.charges.only(answered) {
-			next.charges.add(1, earlier.kind, earlier.failedAt)
+			next.charges.fail(&charge{ofOtherProcess: earlier.ofOtherProcess}, earlier.kind, earlier.failedAt)
 		}
 		next.charges.add(old.charges.count(inFlight|unanswered), abandoned, now)
 
-		// The engine does not take an earlier password's test from its own budget, and keeps only the highest count of all Clients.
-		// So count the logins that other Clients may have spent too, or the engine would have one login too many.
+		// The engine does not take an earlier password's test from its own budget. So count the logins that other Clients may have
+		// spent too, or the engine would have one login too many.
 		if old.spent() && old.charges[old.budget:].hasTest(refused) {
-			next.charges.add(maxLoginBudget-next.charges.count(failed), refused, old.charges.latest(answered))
+			next.charges.addOfOthers(maxLoginBudget-next.charges.count(failed), old.charges.latest(answered))
 		}
 	}
 
-	next.charges.add(next.readerFailures-next.charges.count(failed), refused, now)
+	next.charges.addOfOthers(next.readerFailures-next.charges.count(failed), now)
 	if next.charges.has(failed) {
 		next.phase = phaseDoubted
 	}

@@ -123,6 +123,9 @@ func (c *Client) due(now time.Time) bool {
 	} else if c.cached.charges.has(failed) {
 		again = min(again, slowPoll) // a check may have cleared them
 	}
+	if c.wantsNewLimit() {
+		again = min(again, limitLifetime*3/4)
+	}
 	return now.Sub(c.cached.readAt) >= again
 }
 

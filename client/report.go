@@ -19,12 +19,12 @@ import (
 //	test_result      what the Client has found out itself
 //
 // Unless a check has succeeded since the last failure, the engine acts on the report as the constructors below say. It keeps the highest
-// count, and omits its own logins if they could lock the account. A check that a claim asks for is also omitted if checks are paused, if
-// one has just run, or if the password is rotating, replaced or refused. The engine answers with:
+// count, adds that of other Clients (see replicas.go), and omits its own logins if they could lock the account. A check that a claim asks
+// for is also omitted if checks are paused, if one has just run, or if the password is rotating, replaced or refused. The engine answers:
 //
 //	password_state   verified if a check has succeeded since the last failure, which clears the failed logins; see Client.read
 //	failed_logins    the failed and running logins of the engine and of operators; see cachedCredential.update
-//	reported_logins  the highest count, which a Client takes over when it first reads a password; see Client.inherit
+//	reported_logins  the count of all Clients, which a Client takes over when it first reads a password; see Client.inherit
 //
 // The engine's side is parseReaderReport in package backend, and Engine.PollPasswordStatus in package rotation.
 
@@ -121,11 +121,11 @@ func (cc *cachedCredential) acceptedClaim() claim {
 	return claim{field: doubtedVersion, result: resultAccepted, latest: cmp.Or(cc.acceptedAt, cc.charges.latest(failed))}
 }
 
-// noteAccepted makes a report due if Oracle has accepted a login that followed failed logins of the engine. While Vault goes on showing
-// those, as for a check that hangs, a busy Client repeats the report at most every slowPoll.
+// noteAccepted makes a report due if Oracle has accepted a login that followed failed logins of the engine or of other Clients.
+// While Vault goes on showing those, as for a check that hangs, a busy Client repeats the report at most every slowPoll.
 func (cc *cachedCredential) noteAccepted(l *login) {
 	isNews := l.earlier.has(byEngine) || l.began.Sub(cc.reported.latest) >= slowPoll
-	if l.credential.engineFailures > 0 && isNews && !cc.charges.has(failed) {
+	if l.credential.hasFailuresInVault() && isNews && !cc.charges.has(failed) {
 		cc.acceptedAt = l.began
 	}
 }

@@ -108,7 +108,8 @@ func (cc *cachedCredential) awaitsEngine(now time.Time) bool {
 // testDue reports whether to test the current credential; see wantsTest for path. The caller must hold c.mu.
 func (c *Client) testDue(path string, now time.Time) bool {
 	cc := c.cached
-	return !c.closed && c.served(now) && !now.Before(cc.pause.end) && cc.wantsTest(path, now) && cc.mayTest(c.lastGood, now)
+	return !c.closed && c.served(now) && !now.Before(cc.pause.end) && cc.wantsTest(path, now) && cc.mayTest(c.lastGood, now) &&
+		!c.yields(now)
 }
 
 // startTest starts a test if one is due and none is running. The caller must hold c.mu.

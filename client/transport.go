@@ -101,6 +101,12 @@ func (c *Client) tryAcquireSlot(ctx context.Context, address *url.URL, cached *c
 
 	now := clock.Monotonic()
 	path := pathOf(address)
+	most := c.maxInFlight(cached, now)
+	shared := most
+	if c.options.MaxInFlight == 0 {
+		shared = cached.sharedLimit(most, now)
+	}
+
 	switch {
 	case ctx.Err() != nil:
 		return nil, nil, fmt.Errorf("wait for a turn: %w", context.Cause(ctx))
@@ -109,16 +115,23 @@ func (c *Client) tryAcquireSlot(ctx context.Context, address *url.URL, cached *c
 	case address.Host != "" && !cached.serves(address):
 		return nil, nil, fmt.Errorf("%s://%s is not %s, the server of the credential at %s: nothing was sent",
 			address.Scheme, address.Host, cached.ServerURL, c.source())
-	case cached.blocked(c.maxInFlight(cached, now)):
+	case c.yields(now):
+		c.refresh(ctx, now)
+		return nil, c.wait(fastPoll), c.yieldError(arrived, now)
+	case cached.blocked(most, shared):
 		// Failed logins leave no room for this one. A check by the engine or a test can clear them. The request waits for that,
 		// unless blockedError returns an error.
 		c.refresh(ctx, now)
 		c.startTest(path, now)
 		return nil, c.wait(fastPoll), c.blockedError(arrived, now)
-	case cached.charges.count(inFlight) >= cached.rampedUp(c.maxInFlight(cached, now), now):
-		// As many logins as are allowed await their answers. Wait for an answer, or until rampedUp may double the limit.
-		untilNextDoubling := refusalTime - now.Sub(cached.unansweredSince)%refusalTime
-		return nil, c.wait(untilNextDoubling), nil
+	case cached.charges.count(inFlight) >= cached.rampedUp(shared, now):
+		// As many logins as are allowed await their answers. Wait for an answer, or until rampedUp or the engine may raise the limit.
+		timeout := refusalTime - now.Sub(cached.unansweredSince)%refusalTime
+		if shared < most {
+			c.refresh(ctx, now)
+			timeout = min(timeout, limitLifetime/4)
+		}
+		return nil, c.wait(timeout), nil
 	}
 
 	if now.Sub(cached.readAt) >= max(c.lifetime(), watchedPassword) { // the credential became stale while the request waited
@@ -137,10 +150,15 @@ func (c *Client) maxInFlight(cached *cachedCredential, now time.Time) int {
 		return c.options.MaxInFlight
 	case cached.byToken():
 		return tokensInFlight
-	case c.readErr != nil, c.reading && now.Sub(c.readBegan) >= vaultWait:
+	case c.vaultFails(now):
 		return loginBudget - 1 // keep one for a test, because the engine cannot be told to omit its next check
 	}
 	return loginBudget
+}
+
+// vaultFails reports whether the last read of Vault has failed, or the running one is late. The caller must hold c.mu.
+func (c *Client) vaultFails(now time.Time) bool {
+	return c.readErr != nil || (c.reading && now.Sub(c.readBegan) >= vaultWait)
 }
 
 // rampedUp returns how many of most requests may wait for a response now. Until a request has succeeded, the limit starts at one, so that a

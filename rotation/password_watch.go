@@ -24,6 +24,12 @@ type FailedLoginReport struct {
 	// NoLoginAnswered means that Oracle has answered none of the client's logins. The cause is far more often a stalled pod than an invalid
 	// password, so such a report is not recorded and starts no check. It only asks whether a check has succeeded since the logins failed.
 	NoLoginAnswered bool
+
+	// ReaderID tells the client from its replicas. It is empty for a reader that has sent none.
+	ReaderID string
+	// OwnFailedLogins counts the failed logins of that client alone. It leaves out a refused test, and what the client has taken over from
+	// other reports.
+	OwnFailedLogins int
 }
 
 // A PasswordUsability tells a client whether it may send a password.
@@ -33,12 +39,17 @@ type PasswordUsability struct {
 	FailedLogins int
 	// ApplicationFailedLogins is the number of failed logins that clients have reported, and that Oracle may count towards a lock.
 	ApplicationFailedLogins int
+	// LoginLimit is how many logins the client may have in flight. It is set only for a client that has sent its ID.
+	LoginLimit int
 }
 
 // PollPasswordStatus returns an integration and the state of its password. If the client sends a report, PollPasswordStatus first checks the
 // password. Other clients then learn the result without risking failed logins of their own.
 func (e *Engine) PollPasswordStatus(ctx context.Context, name string, report FailedLoginReport) (store.IntegrationEntry, PasswordUsability, error) {
 	failedAt := clock.Now().Add(-report.LastFailureAge)
+	if report.ReaderID != "" {
+		report = e.withReplicasFailures(name, report)
+	}
 	if report.CredentialVersion > 0 && !report.NoLoginAnswered {
 		e.recordReportAndCheck(ctx, name, report, failedAt)
 	}
@@ -65,7 +76,52 @@ func (e *Engine) PollPasswordStatus(ctx context.Context, name string, report Fai
 	}
 
 	ledger := snapshot.Ledger
-	return entry, PasswordUsability{State: state, FailedLogins: len(ledger.Charges), ApplicationFailedLogins: ledger.ReaderFailures}, nil
+	usability := PasswordUsability{State: state, FailedLogins: len(ledger.Charges), ApplicationFailedLogins: ledger.ReaderFailures}
+	if report.ReaderID != "" {
+		usability.LoginLimit = e.grantLogins(snapshot, report, state)
+	}
+	return entry, usability, nil
+}
+
+// withReplicasFailures records that the client is busy, and returns its report with the failed logins of the other clients added.
+func (e *Engine) withReplicasFailures(name string, report FailedLoginReport) FailedLoginReport {
+	entry, _ := e.cache.EntryOf(name)
+	ledger := e.cache.LedgerOf(entry.Account())
+	now := clock.Now()
+
+	total := report.OwnFailedLogins
+	e.store.UpdateWatchers(name, now, func(readers lockout.Readers) lockout.Readers {
+		readers = readers.WithRead(report.ReaderID, report.OwnFailedLogins, ledger, now)
+		total += readers.FailuresBeside(report.ReaderID, now)
+		return readers
+	})
+
+	if report.ReaderTestLoginRefused {
+		total++
+	}
+	if report.FailedLogins > 0 {
+		report.FailedLogins = max(report.FailedLogins, total)
+	}
+	return report
+}
+
+// grantLogins returns how many logins the client may have in flight, and counts them when other clients ask.
+func (e *Engine) grantLogins(s account.Snapshot, report FailedLoginReport, state account.PasswordState) (limit int) {
+	now := clock.Now()
+	ledger := s.Ledger.AsOf(s.Policy.Limits, now)
+	mayCheck := !now.Before(s.Integration.PausedUntil) && s.Record.InconclusiveCheckCount == 0
+
+	e.store.UpdateWatchers(s.Integration.Name, now, func(readers lockout.Readers) lockout.Readers {
+		if state == account.PasswordVerified { // the client forgets its failed logins
+			readers = readers.WithRead(report.ReaderID, 0, ledger, now)
+		}
+		limit = readers.LoginLimit(report.ReaderID, ledger, mayCheck, now)
+		if state != account.PasswordUsable && state != account.PasswordVerified { // the client sends nothing, unless a person forgives it
+			return readers
+		}
+		return readers.WithLimit(report.ReaderID, limit, now)
+	})
+	return limit
 }
 
 // recordReportAndCheck records a client's report and checks the password, within the engine's login budget. It does neither if Oracle has

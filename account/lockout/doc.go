@@ -54,6 +54,11 @@
 // refused recently (DenyPasswordRefused) or that a rotation has replaced (DenyPasswordReplaced); the ledger remembers both. A check does not send
 // a password that a running rotation may have replaced (DenyRotationUnderWay).
 //
+// # When a proxy may log in
+//
+// Proxies and clients do not ask the guard. With each read of the password, [Readers.LoginLimit] tells them how many logins they may have in
+// flight, so that the count stays within MaxInARow if all of those fail.
+//
 // # When a token is allowed
 //
 // Oracle may count a refused access token too, so [AllowToken] guards each one that a check sends. It denies a token while

@@ -54,7 +54,7 @@ type Ledger struct {
 	// to catch up.
 	RefusedAfterUnlockDelay bool `json:"lags_on,omitempty"`
 
-	// ReaderFailures is the highest number of failed logins in a row that an application has reported.
+	// ReaderFailures is the highest number of failed logins in a row that applications have reported together; see Readers.
 	ReaderFailures int `json:"reader_failures,omitempty"`
 }
 

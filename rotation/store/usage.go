@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
@@ -117,6 +118,8 @@ type integrationReads struct {
 	servedTTLByVersion      [2]servedTTLExpiry // for the last two credential versions, indexed by version%2
 	hours                   []hourOfReads      // unsorted; only hours with reads
 	readers                 []PasswordReader   // the most recent readers, unsorted
+	watchers                lockout.Readers    // the proxies and clients that have sent their ID
+	crowdedAt               time.Time          // when more of them were last busy than is safe
 }
 
 // A servedTTLExpiry holds the latest time until which any reader was told to keep one version of a credential.

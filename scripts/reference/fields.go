@@ -34,8 +34,8 @@ var borrowedFields = map[string]struct {
 // internalFields lists, by path, the fields that only this project's programs need. They are on a page for contributors.
 var internalFields = map[string][]string{
 	"/creds/{name}": {
-		"doubted_version", "failed_logins", "password_state", "refused_age", "refused_logins", "refused_version", "reported_logins",
-		"standby_username", "test_result", "watch",
+		"doubted_version", "failed_logins", "login_limit", "own_failed_logins", "password_state", "reader_id", "refused_age", "refused_logins",
+		"refused_version", "reported_logins", "standby_username", "test_result", "watch",
 	},
 	"/directories/{name}":  {"audit_users"},
 	"/integrations/{name}": {"if_refused"},

@@ -74,6 +74,7 @@ func TestNobodySendsTheFifthLogin(t *testing.T) {
 			t.Run(name, func(t *testing.T) {
 				playWrittenIn(t, setup{replicas: 1, maxInFlight: maxInFlight, directory: "fusion", checkPeriod: "1h"}, func(w *world) {
 					w.addOtherIntegration()
+					w.getBusy()
 					if tc.lostCheck {
 						w.run(step{action: disturbLogins, count: 1, fault: fault{kind: dropAfter}})
 					}
@@ -118,6 +119,7 @@ func TestRestartedProxiesLockNobodyWhoseLedgerIsDamaged(t *testing.T) {
 		w.startVault()
 		mounttest.AssertFields(w.t, "before", w.read("status/gl"), fields{"reason": "storage_unreadable"})
 
+		w.getBusy()
 		w.run(step{action: changeOutside}, burst)
 		for range 4 {
 			w.run(step{action: restart}, burst)
@@ -186,6 +188,7 @@ func TestAcceptedRequestRemovesStaleCharges(t *testing.T) {
 func TestGatewayThatHidesRejectionsLocksNobody(t *testing.T) {
 	for _, kind := range []faultKind{badGateway, gatewayTimeout} {
 		playWritten(t, func(w *world) {
+			w.getBusy()
 			w.run(step{action: changeOutside}, step{action: disturbAll, fault: fault{kind: kind}})
 			for range 10 {
 				w.run(burst)

@@ -61,7 +61,10 @@ func (w *world) judgeLock(v *visit) {
 // exceptionFor returns the exception that explains a lock by these logins.
 func (w *world) exceptionFor(row []*visit) exception {
 	last, earlier := row[len(row)-1], row[:len(row)-1]
-	answered := func(v *visit) bool { return v.from == nil || v.outcome != unanswered }
+	answered := func(v *visit) bool {
+		aboutToBeDropped := v.end.IsZero() && v.fault.kind == dropAfter
+		return v.from == nil || (v.outcome != unanswered && !aboutToBeDropped)
+	}
 	switch {
 	case !slices.ContainsFunc(earlier, answered): // to the proxy, these refusals look like a stall, also if the password is right
 		return lostRefusals

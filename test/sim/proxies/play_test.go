@@ -25,6 +25,9 @@ func playSeeds(t *testing.T, draw func(*rand.Rand) story, fullPaceEvery uint64, 
 			s := draw(rand.New(rand.NewPCG(seed, 0)))
 			s.fullPace = seed%fullPaceEvery == 0
 			s.maxInFlight = limit(seed)
+			if s.replicas > 1 { // a higher limit is safe only for a single replica
+				s.maxInFlight = min(s.maxInFlight, 1)
+			}
 			r := play(t, s)
 			failedCalls += r.failedCalls
 			if r.stopped {

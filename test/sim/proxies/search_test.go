@@ -19,6 +19,15 @@ import (
 //
 // The allowances are in judge_test.go. SEED sets the first seed, and SEEDS their number.
 func TestSearchForLockout(t *testing.T) {
+	playSeeds(t, drawWithRotations, 10, sometimesThree, searchSeeds())
+}
+
+// TestSearchWithReplicas is the same search for two or three replicas with default settings.
+func TestSearchWithReplicas(t *testing.T) {
+	playSeeds(t, drawReplicas, 10, func(uint64) int { return 0 }, searchSeeds())
+}
+
+func searchSeeds() []uint64 {
 	first, count := uint64(1), uint64(500)
 	if testing.Short() {
 		count = 150
@@ -34,7 +43,7 @@ func TestSearchForLockout(t *testing.T) {
 	for seed := first; seed < first+count; seed++ {
 		seeds = append(seeds, seed)
 	}
-	playSeeds(t, drawWithRotations, 10, sometimesThree, seeds)
+	return seeds
 }
 
 // sometimesThree returns the default max_in_flight for three seeds in four, and otherwise the highest that is safe.

@@ -14,8 +14,8 @@ type story struct {
 }
 
 type setup struct {
-	replicas    int    // one, or two with a limit of one request each
-	maxInFlight int    // the limit of a single replica, or 0 for the default
+	replicas    int
+	maxInFlight int    // the limit of each replica, or 0 for the default
 	direct      bool   // the programs use package client instead of the proxy
 	watch       bool   // Options.Watch of package client
 	directory   string // the directory's type, or "none"
@@ -178,6 +178,31 @@ func drawAny(r *rand.Rand) story {
 	if r.IntN(10) == 0 {
 		s.steps = slices.Insert(s.steps, r.IntN(len(s.steps)), step{action: mistype, wait: time.Second})
 	}
+	return s
+}
+
+// drawReplicas returns a story of drawWithRotations for two or three replicas with default settings. Many of its requests go to all
+// replicas at about the same time, as behind a load balancer.
+func drawReplicas(r *rand.Rand) story {
+	s := drawWithRotations(r)
+	s.replicas = pick(r, 2, 3)
+	s.watch = s.replicas > 2 || r.IntN(2) == 0
+
+	var steps []step
+	for _, next := range s.steps {
+		next.replica = r.IntN(s.replicas)
+		if next.action == send && r.IntN(3) > 0 {
+			for range s.replicas - 1 {
+				beside := next
+				beside.wait = seconds(r, 0.001, 0.001, 0.05, 0.5, 1)
+				steps = append(steps, beside)
+				next.replica = (next.replica + 1) % s.replicas
+			}
+		}
+		steps = append(steps, next)
+	}
+
+	s.steps = steps
 	return s
 }
 

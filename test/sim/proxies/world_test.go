@@ -177,8 +177,9 @@ func (w *world) read(path string) fields {
 
 // stored returns the current user and its password in Vault.
 func (w *world) stored() (name, password string) {
-	creds := w.read("creds/gl")
-	return creds["username"].(string), creds["password"].(string)
+	secret, err := w.vault.Request(w.t.Context(), logical.ReadOperation, "creds/gl", fields{"watch": true})
+	mounttest.Must(w.t, err)
+	return secret.Data["username"].(string), secret.Data["password"].(string)
 }
 
 func (w *world) locked(do func()) {
@@ -257,9 +258,6 @@ func (w *world) startReplica(index int) {
 	front := memnet.Serve(w.front(r))
 	context.AfterFunc(r.alive, front.Close)
 	limit := w.maxInFlight
-	if w.replicas > 1 {
-		limit = 1
-	}
 
 	var err error
 	if w.direct {
@@ -322,8 +320,8 @@ func (r *replica) ReadWithDataWithContext(ctx context.Context, path string, argu
 			}
 
 			if arguments["refused_logins"] != nil {
-				for _, v := range w.visits {
-					v.reported = v.reported || v.from == r && !v.began.After(began)
+				for _, v := range w.visits { // the engine takes no report about a pair's previous user
+					v.reported = v.reported || (v.from == r && !v.began.After(began) && v.user == secret.Data["username"])
 				}
 			}
 		})

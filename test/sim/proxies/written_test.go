@@ -51,6 +51,14 @@ func (w *world) wantSuccess() {
 	}
 }
 
+// getBusy sends two requests a second apart, after which a single proxy may have two logins in flight.
+func (w *world) getBusy() {
+	w.t.Helper()
+	w.wantSuccess()
+	time.Sleep(time.Second)
+	w.wantSuccess()
+}
+
 func sends(count int, r request, wait time.Duration) step {
 	return step{action: send, count: count, request: r, wait: wait}
 }
@@ -155,6 +163,7 @@ func TestActionAfterRefusalsAndALostCheckLocksNothing(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			playWritten(t, func(w *world) {
+				w.getBusy()
 				mounttest.Must(w.t, w.pod.SetPassword(user, tc.password))
 				w.run(step{action: disturbLogins, count: 1, fault: fault{kind: silentAfter}},
 					sends(3, request{kind: tc.kind, manner: givesUp, after: time.Minute}, 5*time.Minute))
