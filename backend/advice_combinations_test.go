@@ -193,7 +193,9 @@ func adviceKinds() kinds {
 		s.Integration.DirectoryKind = oracle.FusionDirectory
 	}
 	copies := func(s *account.Snapshot) { s.Integration.NoAutoRotate = true }
-	onlyTokensRead := withReads(account.Usage{TokenReads: accounttest.OneRead(judged), RecordedSince: judged.Add(-account.UsageWindow)})
+	longAgo := judged.Add(-account.UsageWindow)
+	onlyTokensRead := withReads(account.Usage{TokenReads: account.ReadSeries{First: longAgo, Last: judged}, RecordedSince: longAgo})
+	oneTokenRead := withReads(account.Usage{TokenReads: accounttest.OneRead(judged), RecordedSince: longAgo})
 	pair := accounttest.BesideStandby(withDomain, withSchedule)
 
 	all := kindsOfIntegration()
@@ -204,6 +206,7 @@ func adviceKinds() kinds {
 		"both without domain":   {loggedIn, accounttest.WithToken(), withReads(account.Usage{PasswordReadAt: judged, TokenReads: accounttest.OneRead(judged)})},
 		"moved long ago":        {withDomain, accounttest.WithToken(), onlyTokensRead},
 		"moved without domain":  {loggedIn, accounttest.WithToken(), onlyTokensRead},
+		"moved only today":      {loggedIn, accounttest.WithToken(), oneTokenRead},
 		"tokens without domain": {accounttest.TokenOnly()},
 		"secret without domain": {accounttest.ClientSecret()},
 	})

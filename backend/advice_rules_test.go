@@ -158,7 +158,8 @@ var adviceRules = map[string]func(advised) bool{
 	},
 	"near the deadline, a working token does not hide the end of password logins": func(a advised) bool {
 		tokenWorks := a.Token != nil && wording.ExplainToken(a.Snapshot, judged).Severity == account.SeverityOK
-		return !a.rejectedUnexplained() || !tokenWorks || a.State != account.StateRejected || strings.Contains(a.all(), "ended password logins")
+		needsCause := a.rejectedUnexplained() && a.State == account.StateRejected && !a.retires()
+		return !needsCause || !tokenWorks || strings.Contains(a.all(), "ended password logins")
 	},
 	"a rejected application does not hide the end of password logins": func(a advised) bool {
 		return len(a.problems) > 1 || !a.has("refused while the application was off") || a.Reason == account.ReasonPasswordLoginsEnded
@@ -194,9 +195,9 @@ var adviceRules = map[string]func(advised) bool{
 	"without a signer, nothing else names the end of password logins": func(a advised) bool {
 		return a.Token != nil || (!a.PasswordLoginsEndAt.IsZero() && !a.has("others log in")) || !strings.Contains(a.all(), "password logins")
 	},
-	"a password that is read but no longer tried can be released": func(a advised) bool {
+	"a password that is needed but no longer tried can be released": func(a advised) bool {
 		givenUp := a.Reason == account.ReasonPasswordLoginsEnded && a.pastDeadline() && a.Ledger.EngineBudgetSpent(a.Policy.Limits)
-		return !givenUp || a.Severity != account.SeverityCritical || a.Ledger.AtLastAttempt(judged) || strings.Contains(a.Message, "release")
+		return !givenUp || a.unused() || a.Ledger.AtLastAttempt(judged) || strings.Contains(a.Message, "release")
 	},
 
 	"only an unused password is retired at once, after 35 days and while tokens work": func(a advised) bool {
@@ -269,7 +270,9 @@ func (a advised) mayRetire() bool {
 	token := wording.ExplainToken(a.Snapshot, judged)
 	tokensWork := a.TokenAccessedModule() && token.Severity != account.SeverityCritical && lockout.AllowToken(a.Ledger, judged).Denial == lockout.Allowed
 	single := a.Standby == nil && !a.scheduled() && !a.Integration.Rotation.MayHaveChangedPassword()
-	return a.unused() && single && tokensWork && !a.Usage.RecordedSince.IsZero()
+	proved := a.Usage.TokenReads.First.Before(judged)
+	broken := a.Refusal().StoredPasswordRefused || a.OnlyPasswordGetsErrors(judged)
+	return a.unused() && single && tokensWork && !a.Usage.RecordedSince.IsZero() && (proved || broken)
 }
 
 func (a advised) pastDeadline() bool { return a.PasswordLoginsEndAt.Equal(deadlinePassed) }

@@ -39,7 +39,7 @@ func (t messageInput) withPasswordLoginsEndAdvice(d diagnosis) diagnosis {
 	case t.Token == nil:
 		d.passwordLoginsEndedStep = DeadlineAdvice
 		d = d.note("No other user has logged in by password since the rejection.")
-	case d.action.kind != retireAction:
+	case d.action.kind != retireAction && !t.assumesPasswordLoginsEnded():
 		d.passwordLoginsEndedStep = SignerDeadlineAdvice
 	}
 	return d
@@ -53,10 +53,10 @@ func (t messageInput) passwordLoginsEnded() diagnosis {
 
 	cause := t.loginRejectedClause() + ", but accepts its token"
 	d := t.withChangedElsewhereRepair(because(cause + t.passwordRefusalCauseClause()).note(t.migrationNote()))
-	if t.PastPasswordLoginsEnd(t.now) || t.newPasswordRefused() {
+	if t.assumesPasswordLoginsEnded() {
 		d = t.withMoveToTokensRepair(because(cause + ", so Oracle has probably ended password logins here."))
 		d.step += " If other passwords still work, follow the runbook instead."
-		if !triesAgain && account.InUse(t.Usage.PasswordReadAt, t.now) {
+		if !triesAgain && !t.passwordUnused {
 			d = t.withReleaseAlternative(d)
 		}
 		d = t.withRotationAlternative(d.note(t.isolatedRefusalRepairNote()))
@@ -66,6 +66,11 @@ func (t messageInput) passwordLoginsEnded() diagnosis {
 		d = d.note(fmt.Sprintf("A lock looks the same, so the engine tries the password once more on %s.", clock.Stamp(due)))
 	}
 	return d.note(t.tryKnownPasswordsNote(false))
+}
+
+// assumesPasswordLoginsEnded reports whether the advice takes the end of password logins as the cause, and not only as a possible one.
+func (t messageInput) assumesPasswordLoginsEnded() bool {
+	return t.verdict.Reason == account.ReasonPasswordLoginsEnded && (t.PastPasswordLoginsEnd(t.now) || t.newPasswordRefused())
 }
 
 // withMoveToTokensRepair returns d with the next step away from a password that Oracle no longer accepts. Its action retires the password

@@ -54,7 +54,7 @@ func TestPasswordLoginsEnd(t *testing.T) {
 				for range 3 {
 					status := m.Read("status/gl")
 					mounttest.AssertFields(t, "after", status, map[string]any{
-						"state": "rejected", "severity": "warning", "reason": "password_logins_ended",
+						"state": "rejected", "severity": "critical", "reason": "password_logins_ended",
 						"held": false, "rotation_phase": "idle", "next_rotation_time": nil,
 					})
 					mounttest.AssertFields(t, "its token", status["token"].(map[string]any), map[string]any{"state": "ok"})

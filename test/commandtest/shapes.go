@@ -198,12 +198,20 @@ func (w *world) logInBystander() {
 }
 
 // stopReading lets the applications read tokens instead of the password, until retire no longer skips it.
-func stopReading(w *world, it *integration) {
-	if len(it.served) > 0 && w.Pass != nil {
-		w.Pass(35 * day)
+func stopReading(w *world, _ *integration) {
+	readTokens := func() {
+		for _, each := range w.integrations { // a wait outlasts the reads of the others too
+			w.readServed(each, "token/")
+		}
 	}
-	for _, each := range w.integrations { // the wait has outlasted the reads of the others
-		w.readServed(each, "token/")
+
+	readTokens()
+	if w.Pass == nil {
+		return
+	}
+	for range 2 {
+		w.Pass(18 * day)
+		readTokens()
 	}
 }
 

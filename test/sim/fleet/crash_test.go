@@ -93,8 +93,7 @@ func TestInvalidationSurvivesCrashAtEachWrite(t *testing.T) {
 			m.AddSigner(nil)
 			m.Put("directories/idm", m.DirectoryKinds()["identity_domain"])
 			m.Patch("integrations/gl", fields{"signer": "fin", "directory": "idm"})
-			m.Read("token/gl")
-			m.Check() // stores the read
+			proveMoveToTokens(m)
 			storage := m.Storage
 			disk := mounttest.NewProcessStorage(storage, nil)
 			m.Storage = disk

@@ -27,15 +27,20 @@ func withSignedPair(t *testing.T, body func(*mounttest.Mount)) {
 		m.Patch("integrations/gl", fields{
 			"signer": "fin", "directory": "idm", "standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword,
 		})
-		for range 2 {
-			m.Read("token/gl")
-			m.Advance(18 * day)
-		}
-		m.Read("token/gl")
-		m.Check()
+		proveMoveToTokens(m)
 		m.Advance(time.Minute)
 		body(m)
 	})
+}
+
+// proveMoveToTokens lets an application read tokens for 36 days, and stores its last read by a check.
+func proveMoveToTokens(m *mounttest.Mount) {
+	for range 2 {
+		m.Read("token/gl")
+		m.Advance(18 * day)
+	}
+	m.Read("token/gl")
+	m.Check()
 }
 
 // wantResets asserts the result for each user in the response of an invalidation.

@@ -71,8 +71,11 @@ func TestFormerPasswordsAreDeletedAfterRetention(t *testing.T) {
 	})
 }
 
-func TestRetireWarnsUntilReadsWereWatchedFor35Days(t *testing.T) {
-	withSignedPair(t, func(m *mounttest.Mount) {
+func TestRetireWarnsUntilTokensWereReadFor35Days(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		m.AddSigner(nil)
+		m.Patch("integrations/gl", fields{"signer": "fin"})
 		for _, want := range []int{1, 1, 0} { // after 0, 18 and 36 days
 			m.Read("token/gl")
 			answer := m.Put("retire/gl", fields{"dry_run": true})

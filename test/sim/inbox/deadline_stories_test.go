@@ -33,6 +33,8 @@ const (
 type migration struct {
 	*site
 
+	justMoved []int // the integrations whose status the operator reads next, as their mail has asked
+
 	readsTokens map[int]bool
 	slow        bool      // the application of signed cannot read tokens
 	endedAt     time.Time // when Oracle ended password logins
@@ -206,8 +208,14 @@ func (m *migration) works(n int) bool {
 	return response.StatusCode == http.StatusOK
 }
 
-// attend follows the latest mail of each problem that is not over.
+// attend takes the next step for the applications that it has moved last time, and follows the latest mail of each problem that is not over.
 func (m *migration) attend() {
+	moved := m.justMoved
+	m.justMoved = nil
+	for _, n := range moved {
+		m.followStatus(n)
+	}
+
 	mails := m.receivedAfter(m.attended)
 	m.attended += len(mails)
 
@@ -240,12 +248,13 @@ func (m *migration) follow(n int, text, action string) {
 			m.readsTokens[n] = m.Read("status/" + nameOf(n))["access"] != "password"
 		}
 	case says("status NAME shows the next step"):
-		status := m.Read("status/" + nameOf(n))
-		action, _ := status["action"].(string)
-		m.follow(n, status["message"].(string), action)
+		m.followStatus(n)
 	case slow && says("release the account") && m.works(n):
 		m.Put("reconcile/"+nameOf(n), fields{"action": "release"})
 	case slow, action == "":
+	case says("Let applications read") && says("shows the next step"):
+		m.readsTokens[n] = true
+		m.justMoved = append(m.justMoved, n)
 	case says("Let applications read"), says("Retire the unused password"):
 		m.retire(n, action)
 	case says("use tokens and retire the password"):
@@ -255,11 +264,17 @@ func (m *migration) follow(n int, text, action string) {
 	}
 }
 
-// retire lets an application read tokens, and runs the command that retires its password, again with force if the answer says so.
+func (m *migration) followStatus(n int) {
+	status := m.Read("status/" + nameOf(n))
+	action, _ := status["action"].(string)
+	m.follow(n, status["message"].(string), action)
+}
+
+// retire lets an application read tokens, and runs the command that retires its password, again with force if the error says so.
 func (m *migration) retire(n int, action string) {
 	m.readsTokens[n] = true
 	command, _ := mounttest.ParseCommand(action)
-	if warnings := m.Put(command.Path, command.Fields).Warnings; strings.Contains(strings.Join(warnings, " "), "force=true") {
+	if _, text := m.StatusOf(logical.UpdateOperation, command.Path, command.Fields); strings.Contains(text, "force=true") {
 		m.Put(command.Path, fields{"force": true})
 	}
 }

@@ -47,6 +47,8 @@ type firm struct {
 	counted  map[string]int      // how many locks of each user have been noticed
 	locks    []lock
 
+	maxInFlight int // of the proxies; 0 is the default
+
 	endedPasswords int           // how often a person has replaced a valid password that Vault had
 	downtime       time.Duration // the sum of the times for which each application was stopped, or failed
 }
@@ -183,7 +185,7 @@ func (f *firm) startProxy(name string, workers int) func() bool {
 		return f.Sim.Dialer()(ctx, network, address)
 	}
 	handler, err := proxy.New(proxy.Options{
-		Config:    config.Proxy{Mount: mountPath, Integration: name},
+		Config:    config.Proxy{Mount: mountPath, Integration: name, MaxInFlight: f.maxInFlight},
 		Vault:     f.vault.API.Logical(),
 		Transport: transport,
 		Log:       hclog.NewNullLogger(),

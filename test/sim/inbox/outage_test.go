@@ -71,6 +71,7 @@ func TestPodWithBusyProxies(t *testing.T) {
 func newBusyPod(s *site, workers int, domain, oneQuiet bool) busyPod {
 	f := newFirm(s, rand.New(rand.NewPCG(1, 1)))
 	f.tick = 5 * time.Minute
+	f.maxInFlight = 2 // as for a proxy that never rests, while these applications call only every 20 minutes
 	s.keepLocks()
 
 	entry := fields{}

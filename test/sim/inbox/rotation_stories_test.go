@@ -124,11 +124,11 @@ func copyFallsBehind(s *site) {
 func directoryExcludes(remaining string) func(*site) {
 	return func(s *site) {
 		s.installWithDomain()
-		warnings := s.Patch("directories/domain", fields{"allowed_usernames": remaining}).Warnings
+		before := s.Read("directories/domain")["allowed_usernames"]
+		s.Patch("directories/domain", fields{"allowed_usernames": remaining, "force": true})
 		s.pass(2 * time.Hour)
 
-		restore := mounttest.CommandsIn(warnings[0])[0]
-		s.Patch(restore.Path, restore.Fields)
+		s.Patch("directories/domain", fields{"allowed_usernames": before})
 		s.pass(2 * time.Hour)
 	}
 }

@@ -64,7 +64,7 @@ func TestUndatedPasswordsKeepTheirBudget(t *testing.T) {
 
 				// Another warning is announced as soon as a check finds it.
 				s.skip(2 * day)
-				s.Put("config", fields{"allowed_hosts": "example.com"})
+				s.Put("config", fields{"allowed_hosts": "example.com", "force": true})
 				if m := s.awaitMail(10 * time.Minute); m.Reason != string(account.ReasonHostNotAllowed) {
 					t.Errorf("got %q, want the warning about the host", m.Title)
 				}

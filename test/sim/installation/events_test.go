@@ -226,7 +226,7 @@ func (w *world) blockStandby() {
 
 		w.wantTrueStatus(1)
 
-		w.run(write, "rotate/gl", nil)
+		w.run(write, "rotate/gl", fields{"force": true})
 		byHand := w.byHand["gl"]
 		w.wantRepair()
 
@@ -271,7 +271,7 @@ func (w *world) slowPassword() {
 	w.note("new passwords take three minutes to work")
 	w.switches(func(s *oraclesim.Switches) { s.PasswordDelay = 3 * time.Minute })
 	if w.readsPasswords() && w.application != "copy" {
-		w.run(write, "rotate/gl", nil)
+		w.run(write, "rotate/gl", fields{"force": true})
 	}
 	w.advance(5 * time.Minute)
 	w.switches(func(s *oraclesim.Switches) { s.PasswordDelay = 0 })
@@ -296,7 +296,7 @@ func (w *world) endPasswordLogins() {
 
 func (w *world) withdraw() {
 	w.wantAccess(1, "")
-	w.configure(patch, "signers/fin", fields{"allowed_usernames": "API_GL*"})
+	w.configure(patch, "signers/fin", fields{"allowed_usernames": "API_GL*", "force": true})
 	w.advance(w.withdrawalTime())
 	for _, app := range w.apps {
 		if app.name == "ap" && app.path == "token" && app.call() == nil {

@@ -86,7 +86,7 @@ func (w *world) firewall() {
 
 		s := w.readStatus("status/gl")
 		if w.readsPasswords() && w.application != "copy" && w.directory == "domain" && form == oraclesim.FirewallText {
-			w.run(write, "rotate/gl", nil)
+			w.run(write, "rotate/gl", fields{"force": true})
 			w.advance(10 * time.Minute)
 		}
 		if last := w.readStatus("status/gl").LastSuccess; last.After(began) {
@@ -186,6 +186,9 @@ func (w *world) obeyTTL() {
 	c := w.credential("gl")
 	for range 2 { // a pair's password survives the first rotation
 		answer, err := w.asPerson(write, "rotate/gl", nil)
+		if err != nil && strings.Contains(err.Error(), "force=true") && w.works(c) { // and the engine asks before the second
+			return
+		}
 		w.must(err)
 		if !w.works(c) {
 			if !strings.Contains(fmt.Sprint(answer.Warnings), "ttl") {

@@ -96,18 +96,18 @@ func (w *world) retirePasswords() {
 	creds, err := w.vault.Request(w.t.Context(), read, "creds/gl", nil)
 	w.must(err)
 
-	retire := func(want string) {
+	retire := func(wantDone bool) {
 		for _, name := range names {
-			if answer, err := w.asPerson(write, "retire/"+name, fields{"invalidate": w.hasDirectory()}); err != nil || answer.Data["result"] != want {
-				w.fail("retire/%s: %v, %v; want %s", name, answer, err, want)
+			if _, err := w.asPerson(write, "retire/"+name, fields{"invalidate": w.hasDirectory()}); (err == nil) != wantDone {
+				w.fail("retire/%s: got the error %v, want success: %t", name, err, wantDone)
 			}
 		}
 	}
 
-	retire("recently_read")
+	retire(false)
 	w.apps = slices.DeleteFunc(w.apps, func(a *application) bool { return a.path == "creds" })
 	w.runNormally(36 * day)
-	retire("retired")
+	retire(true)
 	if w.hasDirectory() && w.pod.HasPassword(fmt.Sprint(creds.Data["username"]), fmt.Sprint(creds.Data["password"])) {
 		w.fail("guarantee 6: a retired password still logs in")
 	}

@@ -251,12 +251,17 @@ func (w *world) knows(user string) bool {
 
 func removesPassword(c mounttest.Command) bool { return strings.HasPrefix(c.Path, "retire/") }
 
-// retire moves the applications of an integration to tokens, and retires its password, with force if the answer says so.
-func (w *world) retire(name, path string) {
+// stopReadingPassword leaves an integration only the applications that do not read creds/.
+func (w *world) stopReadingPassword(name string) {
 	w.apps = slices.DeleteFunc(w.apps, func(a *application) bool { return a.name == name && a.path == "creds" })
+}
 
-	answer, err := w.asPerson(write, path, nil)
-	if err == nil && strings.Contains(strings.Join(answer.Warnings, " "), "force=true") {
+// retire moves the applications of an integration to tokens, and retires its password, with force if the error says so.
+func (w *world) retire(name, path string) {
+	w.stopReadingPassword(name)
+
+	_, err := w.asPerson(write, path, nil)
+	if err != nil && strings.Contains(err.Error(), "force=true") {
 		_, err = w.asPerson(write, path, fields{"force": true})
 	}
 	w.repairDirectory(err)
@@ -273,6 +278,9 @@ func (w *world) paste(name, message string, c mounttest.Command) {
 		if !w.ignoresSigner { // the status of an integration has this advice too
 			w.importCertificate()
 		}
+		return
+	case c.Operation == read && strings.Contains(message, "Let applications read"):
+		w.stopReadingPassword(name) // the next round reads the status
 		return
 	case c.Operation == read:
 		w.follow("", w.readStatus(c.Path))

@@ -53,7 +53,7 @@ func (w *world) restoreFrom(snapshot *mounttest.Storage) {
 func (w *world) rotateAll() {
 	for _, name := range names {
 		for range pick(w, 1, 2) {
-			w.configure(write, "rotate/"+name, nil)
+			w.configure(write, "rotate/"+name, fields{"force": true})
 			w.advance(time.Minute)
 		}
 	}

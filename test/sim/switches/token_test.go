@@ -69,7 +69,7 @@ var tokenSwitches = map[string]switchCase{
 	"PasswordLoginsEnded": {on: oraclesim.Switches{PasswordLoginsEnded: true}, late: true, run: func(m *mounttest.Mount, _ *oraclesim.Pod) {
 		addSigner(m, nil)
 		m.CheckAndAssert("the password is refused",
-			map[string]any{"state": "rejected", "severity": "warning", "reason": "password_logins_ended", "held": false})
+			map[string]any{"state": "rejected", "severity": "critical", "reason": "password_logins_ended", "held": false})
 		m.AssertLogins(1)
 		m.Patch("integrations/gl", map[string]any{"password": nil, "replace_user": true})
 		m.CheckAndAssert("without it", map[string]any{"state": "ok", "access": "token"})
