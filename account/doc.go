@@ -90,6 +90,8 @@
 //	reconcile        to settle by an operator's word on which password is valid                ReconcileAction
 //	abandon          to end a rotation without changing the stored password                    Credential.AfterAbandonedRotation
 //	unused password  one that nobody has read for 35 days, while tokens were read              Snapshot.PasswordUnused
+//	proved move      tokens, and no password, were read throughout the last 35 days            Snapshot.MoveProved
+//	withheld         a password that readers do not get, because it is known not to work       Snapshot.PasswordWithheld
 //	retirement       the removal of the password of an integration whose tokens work           Integration.NoPassword
 //	invalidation     a reset to a password that nobody knows, proved by one login              PasswordResetTarget
 //	                 in Vault: unrelated to "invalidate", which is about caches
@@ -146,7 +148,8 @@
 //	when a check or rotation is due   schedule.go and next_rotation.go apply the policy; password_due.go and token_due.go add pauses,
 //	                                  holds and retries to checks; Snapshot.NextSweepAction in due.go chooses the next action
 //	what a write makes of an entry    package rotation/patch
-//	what needs replace_user or force  rotation/patch/replace_user.go and rotation/store/generated.go
+//	what needs replace_user or force  rotation/patch/replace_user.go, rotation_confirm.go, backend/retire_guard.go, and generated.go and
+//	                                  exclusions.go in rotation/store
 //	which logins a write sends        planWrite in rotation/write_plan.go
 //	how a check is recorded           check_result.go
 //	what a success rests on           docs/contributors/design/evidence.md lists the functions
@@ -157,7 +160,9 @@
 //	candidates, old passwords         passwords.go and credential.go
 //	token access                      token.go (records), token_due.go (when to check), wording/token.go
 //	the end of password logins        passwords_ended.go decides, and wording/deadline.go has the advice
-//	a password that nobody reads      Snapshot.PasswordUnused; retirement.go decides, and wording/unused.go has the advice
+//	a password that nobody reads      usage.go and retirement.go decide, and wording/unused.go has the advice
+//	a password that is not served     withheld.go
+//	replicas of a proxy               lockout/readers.go; client/replicas.go is the reader's side
 //	signers and key renewal           signer.go and signer_keys.go; package rotation/tokens runs the steps and caches tokens
 //	client secrets                    client_secret.go decides, and wording/client.go has the advice; rotation/write_client.go writes them
 //	the audit record                  audit.go defines events; in rotation/store, audit_changes.go derives them and audit.go stores them

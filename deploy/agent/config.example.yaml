@@ -189,5 +189,5 @@ proxies:
     # The URL that the proxy writes into links. Set it if a load balancer is in front of the proxy. Default: the address in the request.
     public_url: https://fusion.example.com
     # The maximum number of concurrent requests that wait for Oracle's response. Default: 2 with a password, 32 with a token.
-    # With a password, 3 leaves no attempt for a repair, and more can lock the account.
+    # With a password, 3 leaves no attempt for a repair, and more can lock the account. Leave it out if the proxy has replicas.
     max_in_flight: 2

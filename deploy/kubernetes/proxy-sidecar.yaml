@@ -6,8 +6,8 @@
 #
 # The application must retry its first connection, because Kubernetes may start it before the proxy listens. A startupProbe
 # over the network cannot reach 127.0.0.1.
-# With a password, run one replica, or two with --max-in-flight=1: more can lock the account if somebody changes the
-# password outside Vault. Tokens have no such limit. See docs/proxy.md.
+# With a password, run at most three replicas: more can lock the account if somebody changes the password outside Vault.
+# Tokens have no such limit. See docs/proxy.md.
 #
 # Create the proxy's policy and role in Vault. Each application needs its own in each environment, so they are named after the
 # namespace and the application. If another cluster has the same names and the same Vault, add the cluster's name, also in agent.yaml.
