@@ -323,7 +323,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials: Oracle no longer accepts the password of 2 integration(s), but their tokens work"
-              description: "Oracle rejects the passwords of 2 integration(s) of oracle-financials, but accepts tokens of the same users. Nobody has read these passwords for 35 days. Remove them, or repair them as their status advises. Start with: vault list -detailed oracle-financials/status"
+              description: "Oracle rejects the passwords of 2 integration(s) of oracle-financials, but accepts tokens of the same users. Applications have read only tokens for 35 days. Remove them, or repair them as their status advises. Start with: vault list -detailed oracle-financials/status"
               runbook_url: https://example.com/oracle-financials/runbook/tokens.md#oracle-refuses-the-password-but-accepts-tokens
       - eval_time: 30m
         alertname: OracleFinancialsPasswordLoginsEnded

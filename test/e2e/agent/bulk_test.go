@@ -272,8 +272,9 @@ func TestBulkRetireSparesPasswordsInUse(t *testing.T) {
 	inUse := f.served("gl")
 	f.runIdle("retire pair --invalidate --yes", 2, "pair=skipped") // its application may have a copy
 	f.Read("token/pair").Want(http.StatusOK)
-	f.runIdle("retire --all --invalidate --dry-run", 1, "gl=skipped pair=planned plain=failed")
-	f.run("retire --signer fin --invalidate --yes", 1, "gl=skipped pair=done")
+	f.runIdle("retire pair --invalidate --yes", 2, "pair=skipped") // and that read may have been a person's
+	f.runIdle("retire --all --dry-run", 1, "gl=skipped pair=planned plain=skipped")
+	f.run("retire --signer fin --yes", 1, "gl=skipped pair=done")
 	f.wantAtPod(http.StatusOK, inUse)
 
 	f.run("retire --signer fin --invalidate --yes --force", 0, "gl=done pair=done")

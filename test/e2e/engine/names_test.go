@@ -23,9 +23,10 @@ func TestUnknownNamesAre404OnEveryOperation(t *testing.T) {
 func TestDeleteOfUnknownNameIs204(t *testing.T) {
 	t.Parallel()
 	m := e2etest.NewMount(t, e2etest.SharedVault(t), "")
-	for _, path := range []string{"integrations/absent", "policies/absent", "policies/default", "config"} {
+	for _, path := range []string{"integrations/absent", "policies/absent", "policies/default"} {
 		m.Delete(path).Want(http.StatusNoContent)
 	}
+	m.Delete("config").Want(http.StatusOK).HasMessage("allowed_hosts is kept")
 }
 
 func TestEmptyListsAre404(t *testing.T) {

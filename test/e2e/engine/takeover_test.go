@@ -70,7 +70,8 @@ func TestWithdrawnPermissionEndsLookUpsAndRotations(t *testing.T) {
 	m, pod, password := e2etest.NewDirectoryMount(t, oraclesim.Switches{})
 	operator := m.WithPolicy(e2etest.OperatorPolicy)
 	operator.Write("integrations/prey", e2etest.Integration(pod, e2etest.User, password).With(e2etest.Fields{"directory": "domain"})).Want(http.StatusOK)
-	m.Patch("directories/domain", e2etest.Fields{"allowed_usernames": "NOBODY"}).Want(http.StatusOK).HasMessage("no longer serves prey")
+	m.Patch("directories/domain", e2etest.Fields{"allowed_usernames": "NOBODY"}).Want(http.StatusBadRequest).HasMessage("no longer serve prey")
+	m.Patch("directories/domain", e2etest.Fields{"allowed_usernames": "NOBODY", "force": true}).Want(http.StatusOK)
 
 	asked := domainLookUps(pod)
 	operator.Write("check/prey", nil).Want(http.StatusOK)

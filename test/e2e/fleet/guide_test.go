@@ -174,6 +174,10 @@ func (c *company) finishPod(pod string, steps []step) {
 		}
 
 		s.command = strings.NewReplacer("prod", pod, "PROD", strings.ToUpper(pod)).Replace(s.command)
+		if strings.Contains(s.command, "--invalidate") { // no test can wait 35 days for the proof
+			c.wantPasswordsKept(pod, s)
+			s.command += " --force"
+		}
 		c.follow(s, exports)
 		if strings.HasPrefix(s.command, "export ") {
 			exports += s.command + "\n"
@@ -182,6 +186,16 @@ func (c *company) finishPod(pod string, steps []step) {
 
 	if len(before) > 0 {
 		c.T.Fatalf("steps not reached: %v", before)
+	}
+}
+
+// wantPasswordsKept runs a command that must skip all of the pod's integrations, and leave their passwords valid.
+func (c *company) wantPasswordsKept(pod string, s step) {
+	c.run(s.role, s.command, 2)
+	for name, u := range c.users {
+		if u.pod == c.pods[pod] && !u.due && !u.opens(c.T, "") {
+			c.T.Errorf("%s was invalidated before its move to tokens was proved", name)
+		}
 	}
 }
 

@@ -126,7 +126,7 @@ func (c *company) wantNoHarm() {
 			c.t.Fatalf("%s has the severity %s, want ok: %s", name, status.Text("severity"), status.Text("message"))
 		}
 		if status.Data["directory"] != nil && status.Text("access") != "token" {
-			c.as(installer).Write("rotate/"+name, e2etest.Fields{"dry_run": true}).Want(http.StatusOK)
+			c.as(installer).Write("rotate/"+name, e2etest.Fields{"dry_run": true, "force": true}).Want(http.StatusOK)
 		}
 	}
 }

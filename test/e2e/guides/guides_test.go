@@ -120,7 +120,10 @@ func (r *reader) steps(page string) []step {
 
 // rotate follows the rotation page, and then rotates in each of the three ways that the guides have set up.
 func (r *reader) rotate() {
-	r.follow(r.steps("docs/rotation.md"))
+	steps := r.steps("docs/rotation.md")
+	r.wantRefusal(steps[0]) // gl-prod comes from setup
+	r.follow(steps[1:])
+
 	for _, name := range []string{"gl-prod", "ap-prod", "ar-prod"} {
 		r.as("operator").Write("rotate/"+name, nil).Want(http.StatusOK).Has(e2etest.Fields{"state": "ok", "rotation_phase": "idle"})
 	}
@@ -133,15 +136,19 @@ func (r *reader) moveOffPasswords() {
 	}
 
 	// The page must also work for a reader who has not allowed the identity domain for a directory.
-	r.run("administrator", "vault write oracle-financials/config allowed_hosts=localhost")
+	r.run("administrator", "vault write oracle-financials/config allowed_hosts=localhost force=true")
 	signer, rest := cut(r.t, r.steps(tokensPage), "2.")
-	rest, _ = cut(r.t, rest, "Renew")
+	rest, _ = cut(r.t, rest, "6.")
 	r.follow(signer)
 	r.importCertificate(signerName)
+	r.wantIn(r.follow(rest), `"items"`)
 
-	output := r.follow(rest)
-	r.wantIn(output, `"items"`)
-	r.wantIn(output, "recently_read")
+	r.retire()
+	if !r.oracle.Pod().HasPassword("API_USER_B", password) {
+		r.t.Error("the password was invalidated without a confirmation")
+	}
+	r.run("operator", "vault write oracle-financials/retire/gl-prod invalidate=true force=true")
+
 	for name, access := range map[string]string{"gl-prod": "token", "ap-prod": "both", "ar-prod": "both"} {
 		r.as("operator").Read("status/" + name).Has(e2etest.Fields{"access": access, "severity": "ok"})
 	}
@@ -149,6 +156,18 @@ func (r *reader) moveOffPasswords() {
 		r.t.Error("the retired password still works")
 	}
 	r.makeMistakes()
+}
+
+// retire follows the last two steps of the move to tokens for a password that was read today. So it is removed only with a confirmation,
+// and not invalidated.
+func (r *reader) retire() {
+	steps := r.steps(tokensPage)
+	removal := section(r.t, steps, "6. Retire the password")
+
+	r.follow(removal[:1])
+	r.wantRefusal(removal[1])
+	r.follow(removal[2:])
+	r.wantRefusal(section(r.t, steps, "7. Invalidate the old password")[0])
 }
 
 // makeMistakes causes the mistakes in the runbook's table about a refused signer, and compares the signer's message with the table.

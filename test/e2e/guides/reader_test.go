@@ -213,6 +213,13 @@ func (r *reader) follow(steps []step) string {
 	return output.String()
 }
 
+// wantRefusal runs a step that the page says is refused without a confirmation.
+func (r *reader) wantRefusal(s step) {
+	r.t.Helper()
+	s.commands = "if " + strings.TrimSpace(s.commands) + "; then exit 1; fi"
+	r.wantIn(r.follow([]step{s}), "force=true")
+}
+
 // startProxy runs a proxy command on a free port until the test ends.
 func (r *reader) startProxy(role, command string) {
 	port, err := ports.Reserve()

@@ -174,7 +174,7 @@ func TestSetupWithdrawsUnreachablePod(t *testing.T) {
 	wantHosts("[localhost 127.0.0.1]")
 
 	// These runs allow the host again, for which a user is stored already.
-	const cutOff = "vault write oracle-financials/config allowed_hosts=127.0.0.1"
+	const cutOff = "vault write oracle-financials/config allowed_hosts=127.0.0.1 force=true"
 	u.run(installer, cutOff)
 	u.wantRefusal(installer, "--pod localhost:1", "cannot be reached")
 	wantHosts("[127.0.0.1 localhost]")

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"regexp"
 	"slices"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -93,7 +94,7 @@ func (c *company) moveToTokens() {
 	c.runPageCommands()
 	create, rest := cut(c.t, c.steps(tokensPage), "2.")
 	assign, rest := cut(c.t, rest, "5.")
-	retire, _ := cut(c.t, rest, "Renew")
+	readTokens, _ := cut(c.t, rest, "6.")
 
 	c.followSafely(create...)
 	c.importCertificate(c.entryOfDomain("signers"))
@@ -103,7 +104,9 @@ func (c *company) moveToTokens() {
 	c.startProgram("gl", c.readsToken)
 	c.startProgram("ar", c.readsToken)
 	c.runPageCommands()
-	c.followSafely(retire...)
+	c.followSafely(readTokens...)
+	c.retire()
+	c.wantNoHarm()
 
 	// Only a directory can invalidate the password later.
 	c.followSafely(step{role: "operator", commands: c.patch("ar", "self_managed=false directory="+c.entryOfDomain("directories"))})
@@ -174,7 +177,12 @@ func (c *company) renewSigningKey() {
 func (c *company) retireAll() {
 	c.startProgram("copy", c.readsToken)
 	c.wantNoHarm()
-	c.followSafely(section(c.t, c.steps("docs/fleet.md"), "4. Retire the passwords")...)
+
+	steps := section(c.t, c.steps("docs/fleet.md"), "4. Retire the passwords")
+	removal, invalidation, _ := strings.Cut(steps[0].commands, "--yes\n")
+	c.followSafely(step{role: "operator", commands: removal + "--yes"})
+	c.wantRefusal(step{role: "operator", commands: invalidation})
+	c.followSafely(steps[1:]...)
 	c.runPageCommands()
 }
 
