@@ -77,6 +77,8 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 	}
 
 	owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: req.name}
+	risks := append(rotationRiskWarnings(snapshot), b.cachedPasswordWarnings(snapshot)...) // before the rotation changes the version
+
 	var unconfirmed error
 	if !hasCAS && !get(req.fields, "force", false) {
 		unconfirmed = checkNobodyHoldsPassword(snapshot, clock.Now())
@@ -87,11 +89,8 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 			return nil, err
 		}
 		answer, err := b.statusOf(req)
-		return withWarnings(answer, rotationRiskWarnings(snapshot)), err
+		return withWarnings(answer, risks), err
 	}
-
-	// Applications may have cached the password that this rotation replaces. Find out until when, before the rotation changes the version.
-	servedUntil := b.cache.ReadersMayCacheUntil(req.name, snapshot.VersionNextRotationEnds())
 
 	outcome, err := b.engine.RotateNow(ctx, owner, rotation.RotateOptions{
 		By:    lockout.ByOperator,
@@ -126,13 +125,19 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 		return answer, nil
 	}
 
-	answer.Warnings = append(answer.Warnings, rotationRiskWarnings(snapshot)...)
-	if clock.Now().Before(servedUntil) {
-		answer.AddWarning(fmt.Sprintf("this rotation ends a password that was served with a ttl until %s: "+
-			"let applications get the new one as soon as `vault read MOUNT/creds/%s` returns it, "+
-			"because their logins with the old password can lock the account", clock.Stamp(servedUntil), req.name))
+	return withWarnings(answer, risks), nil
+}
+
+// cachedPasswordWarnings returns a warning if applications may have cached the password that the next rotation ends.
+func (b *backend) cachedPasswordWarnings(s account.Snapshot) []string {
+	name := s.Integration.Name
+	servedUntil := b.cache.ReadersMayCacheUntil(name, s.VersionNextRotationEnds())
+	if !clock.Now().Before(servedUntil) {
+		return nil
 	}
-	return answer, nil
+	return []string{fmt.Sprintf("this rotation ends a password that was served with a ttl until %s: "+
+		"let applications get the new one as soon as `vault read MOUNT/creds/%s` returns it, "+
+		"because their logins with the old password can lock the account", clock.Stamp(servedUntil), name)}
 }
 
 // checkHasRotatablePassword returns an error if the integration has no password, or if it is not known which one is valid.

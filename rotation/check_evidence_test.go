@@ -151,8 +151,10 @@ func TestRotateWarnsOnlyOfRunningTTL(t *testing.T) {
 		m.Read("creds/gl")
 
 		for i, want := range []int{0, 1, 0} { // only the second rotation ends the password that was read
-			if warnings := m.Put("rotate/gl", fields{"force": true}).Warnings; len(warnings) != want {
-				t.Errorf("rotation %d: warnings %s, want %d", i+1, fmt.Sprint(warnings), want)
+			for _, dryRun := range []bool{true, false} {
+				if warnings := m.Put("rotate/gl", fields{"force": true, "dry_run": dryRun}).Warnings; len(warnings) != want {
+					t.Errorf("rotation %d with dry_run=%t: warnings %s, want %d", i+1, dryRun, fmt.Sprint(warnings), want)
+				}
 			}
 		}
 	})

@@ -50,6 +50,8 @@ func (r Rotator) rotateOnce(ctx context.Context, s estate.Status, withoutPasswor
 		return Failure(err)
 	case s.HasClientSecret():
 		return Resultf(withoutPassword, "has a client secret, which the engine does not regenerate")
+	case !settings.HasPassword && withoutPassword == Skipped:
+		return Resultf(Skipped, "has no password: leave it out or, if its retired password has leaked, use the command replace")
 	case !settings.HasPassword:
 		return Resultf(withoutPassword, "has no password")
 	case settings.Directory == "" && !settings.SelfManaged:

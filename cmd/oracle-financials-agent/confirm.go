@@ -50,7 +50,7 @@ func (s *settings) confirm(ctx context.Context, question, verb string) error {
 }
 
 // copiesFail precedes each question that confirms a rotation.
-const copiesFail = "Applications that keep a copy of an old password will fail, and can lock the account. "
+const copiesFail = "Applications that keep a copy of an old password, even in a cache, will fail, and can lock the account. "
 
 // confirmRotations asks for confirmation, and returns a Rotator that replaces the passwords set before the time in --before.
 func (c *connection) confirmRotations(ctx context.Context, t targets, before, question string) (fleet.Rotator, error) {
