@@ -69,8 +69,10 @@ func TestOnlyPasswordsThatAreKnownNotToWorkAreWithheld(t *testing.T) {
 		"unlocked":  {"domain", oraclesim.Switches{}, []mountStep{lockUser, checkNow, unlockUser, checkNow, wait(59 * time.Minute)}, true},
 		"activated": {"fusion", oraclesim.Switches{}, []mountStep{deactivateUser, checkNow, activateUser, checkNow}, true},
 		"unlocked before the lock times out": {
-			"domain", oraclesim.Switches{LockDuration: time.Hour},
-			[]mountStep{lockByLogins, checkNow, wait(20 * time.Minute), unlockUser, checkNow}, true,
+			"domain",
+			oraclesim.Switches{LockDuration: time.Hour},
+			[]mountStep{lockByLogins, checkNow, wait(20 * time.Minute), unlockUser, checkNow},
+			true,
 		},
 		"unlocked, and a release rejected": {
 			"domain", oraclesim.Switches{}, []mountStep{lockUser, checkNow, unlockUser, checkNow, rejectNext(1), releaseNow}, true,
@@ -101,12 +103,14 @@ func TestOnlyPasswordsThatAreKnownNotToWorkAreWithheld(t *testing.T) {
 		},
 		"accepted after its date": {"", oraclesim.Switches{}, []mountStep{statedToExpireIn(-time.Hour), checkNow, rejectNext(1), checkNow}, false},
 		"rejected after an assumed date": {
-			"", oraclesim.Switches{},
+			"",
+			oraclesim.Switches{},
 			[]mountStep{func(m *mounttest.Mount) {
 				m.Put("policies/default", map[string]any{"password_max_age": "20d"})
 				m.Advance(20*account.Day - time.Hour)
 				m.Check()
-			}, rejectNext(1), wait(time.Hour), checkNow}, false,
+			}, rejectNext(1), wait(time.Hour), checkNow},
+			false,
 		},
 
 		"one 401":                    {"domain", oraclesim.Switches{}, []mountStep{rejectNext(1), checkNow}, false},

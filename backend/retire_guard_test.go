@@ -133,7 +133,9 @@ func TestRejectedPasswordIsCriticalUntilTheMoveIsProved(t *testing.T) {
 	for name, fault := range map[string]func(*mounttest.Mount){
 		"replaced": func(m *mounttest.Mount) { m.ChangePassword("Somebody-Elses-1") },
 		"expired":  func(m *mounttest.Mount) { mounttest.Must(m.T, m.Sim.Pod().Expire(mounttest.User)) },
-		"ended":    func(m *mounttest.Mount) { m.Sim.Pod().SetSwitches(oraclesim.Switches{PasswordLoginsEnded: true}) },
+		"ended": func(m *mounttest.Mount) {
+			mounttest.Must(m.T, m.Sim.Pod().SetSwitches(oraclesim.Switches{PasswordLoginsEnded: true}))
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -186,7 +188,7 @@ func TestLateMoveCanFollowEveryAction(t *testing.T) {
 				runApplication(false)
 				runApplication(tc.movesInTime)
 				m.Advance(11 * account.Day)
-				m.Sim.Pod().SetSwitches(oraclesim.Switches{PasswordLoginsEnded: true})
+				mounttest.Must(t, m.Sim.Pod().SetSwitches(oraclesim.Switches{PasswordLoginsEnded: true}))
 				m.CheckAndAssert("at the deadline", map[string]any{"severity": "critical", "reason": "password_logins_ended"})
 				runApplication(tc.movesInTime)
 

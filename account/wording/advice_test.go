@@ -110,15 +110,17 @@ func TestVaultCommandStaysWhereChangePasswordWouldDeclineOrHarm(t *testing.T) {
 		changes changes
 		guided  bool
 	}{
-		"an expiry":                     {changes{expired}, true},
-		"a refusal":                     {changes{accounttest.WithRefusals(1)}, true},
-		"a fusion directory's refusal":  {changes{accounttest.WithRefusals(1), accounttest.WithView(accounttest.Uncounted(oracle.Yes))}, true},
-		"passwords and tokens are read": {changes{expired, accounttest.WithToken(), reads(account.Usage{PasswordReadAt: now, TokenReads: accounttest.OneRead(now)})}, true},
-		"only tokens are read":          {changes{expired, accounttest.WithToken(), reads(account.Usage{TokenReads: accounttest.OneRead(now)})}, false},
-		"a domain shows no cause":       {changes{accounttest.WithRefusals(1), accounttest.WithView(accounttest.Counted(0))}, false},
-		"a pair":                        {changes{expired, accounttest.BesideStandby()}, false},
-		"a standby":                     {changes{expired, asStandby}, false},
-		"an unfinished rotation":        {changes{accounttest.InPhase(account.PhaseUnresolved)}, false},
+		"an expiry":                    {changes{expired}, true},
+		"a refusal":                    {changes{accounttest.WithRefusals(1)}, true},
+		"a fusion directory's refusal": {changes{accounttest.WithRefusals(1), accounttest.WithView(accounttest.Uncounted(oracle.Yes))}, true},
+		"passwords and tokens are read": {
+			changes{expired, accounttest.WithToken(), reads(account.Usage{PasswordReadAt: now, TokenReads: accounttest.OneRead(now)})}, true,
+		},
+		"only tokens are read":    {changes{expired, accounttest.WithToken(), reads(account.Usage{TokenReads: accounttest.OneRead(now)})}, false},
+		"a domain shows no cause": {changes{accounttest.WithRefusals(1), accounttest.WithView(accounttest.Counted(0))}, false},
+		"a pair":                  {changes{expired, accounttest.BesideStandby()}, false},
+		"a standby":               {changes{expired, asStandby}, false},
+		"an unfinished rotation":  {changes{accounttest.InPhase(account.PhaseUnresolved)}, false},
 	} {
 		v := wording.Explain(snapshotWith(tt.changes), now)
 		if (v.RepairCommand == changePassword) != tt.guided || !strings.Contains(adviceText(t, v), "password=-") {
