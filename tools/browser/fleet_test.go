@@ -236,10 +236,10 @@ func (s *story) until(before time.Duration) { s.Advance(time.Until(pagetest.Now(
 
 func (s *story) write(path string, data fields) { s.Put(path, data) }
 
-// read reads each password as its application.
+// read reads each password as its application. With watch, it gets those that have expired too.
 func (s *story) read() {
 	for _, name := range s.names {
-		s.As(logical.Request{DisplayName: "approle-" + name}, logical.ReadOperation, "creds/"+name, nil)
+		s.As(logical.Request{DisplayName: "approle-" + name}, logical.ReadOperation, "creds/"+name, fields{"watch": true})
 	}
 }
 
