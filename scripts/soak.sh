@@ -28,7 +28,7 @@ run_part() {
     crashes) RAPID_CHECKS=60 go_test -short -run '^TestNoPasswordIsLost' ./test/sim/crashes ;;
     keys) RAPID_CHECKS=20 go_test -run '^TestNoKeyIsLost|^TestTokensInAnyOrder$|^TestClientSecret' ./rotation/tokens ;;
     sequences) RAPID_CHECKS=150 SEED=${seed}000 SEEDS=1000 go_test -run '^Test(Guard|ClientSecret)InAnyOrder$' ./test/sim/sequences ;;
-    proxies) SEED=${seed}000 SEEDS=250 go_test -run '^TestSearchForLockout$' ./test/sim/proxies ;;
+    proxies) SEED=${seed}000 SEEDS=250 go_test -run '^TestSearch(ForLockout|WithReplicas)$' ./test/sim/proxies ;;
     playbooks) SEED=${seed}000 SEEDS=1000 go_test ./test/sim/playbooks ;;
     incidents) SEED=${seed}000 SEEDS=500 go_test -run '^TestIncidentsInAnyOrder$' ./test/sim/inbox ;;
     mails) SEED=${seed}000 SEEDS=500 go_test -run '^TestMailIsEnough$' ./test/sim/inbox ;;
