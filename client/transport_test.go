@@ -144,7 +144,7 @@ func TestWaitingRequestKeepsItsRetry(t *testing.T) {
 
 		statuses := map[int]int{}
 		var running sync.WaitGroup
-		for range 3 {
+		for range 2 { // both are refused at first; a third could take the turn with the password in between
 			running.Go(func() {
 				status, _ := get(t, c, server+"/x")
 				mu.Lock()
@@ -154,7 +154,7 @@ func TestWaitingRequestKeepsItsRetry(t *testing.T) {
 		}
 		running.Wait()
 
-		if got := o.logins()[1:]; statuses[200] != 2 || statuses[401] != 1 || !slices.Equal(got, []int{1, 1, 2, 3, 3}) {
+		if got := o.logins()[1:]; statuses[200] != 1 || statuses[401] != 1 || !slices.Equal(got, []int{1, 1, 2, 3}) {
 			t.Errorf("statuses %v after logins with the versions %v", statuses, got)
 		}
 	})
