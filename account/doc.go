@@ -49,6 +49,7 @@
 // Logins and lockout:
 //
 //	count            a user's charges, plus the failed logins that readers report              lockout.Ledger.FailedLogins
+//	replica          a proxy or client that sends its ID, and shares the count with others     lockout.Readers
 //	spare attempt    the fourth failed login, which is kept for the person who repairs         lockout.Ledger.AtSpareAttempt
 //	denial           the guard's reason not to send a login                                    lockout.Denial
 //	initiator        who wants a login, such as the engine or an operator                      lockout.Initiator

@@ -90,7 +90,7 @@ func (e *Engine) withReplicasFailures(name string, report FailedLoginReport) Fai
 	now := clock.Now()
 
 	total := report.OwnFailedLogins
-	e.store.UpdateWatchers(name, now, func(readers lockout.Readers) lockout.Readers {
+	e.store.UpdateReplicas(name, now, func(readers lockout.Readers) lockout.Readers {
 		readers = readers.WithRead(report.ReaderID, report.OwnFailedLogins, ledger, now)
 		total += readers.FailuresBeside(report.ReaderID, now)
 		return readers
@@ -111,7 +111,7 @@ func (e *Engine) grantLogins(s account.Snapshot, report FailedLoginReport, state
 	ledger := s.Ledger.AsOf(s.Policy.Limits, now)
 	mayCheck := !now.Before(s.Integration.PausedUntil) && s.Record.InconclusiveCheckCount == 0
 
-	e.store.UpdateWatchers(s.Integration.Name, now, func(readers lockout.Readers) lockout.Readers {
+	e.store.UpdateReplicas(s.Integration.Name, now, func(readers lockout.Readers) lockout.Readers {
 		if state == account.PasswordVerified { // the client forgets its failed logins
 			readers = readers.WithRead(report.ReaderID, 0, ledger, now)
 		}

@@ -53,7 +53,7 @@ func (r Rotator) rotateOnce(ctx context.Context, s estate.Status, withoutPasswor
 	case !settings.HasPassword && withoutPassword == Skipped:
 		return Resultf(Skipped, "has no password: leave it out or, if its retired password has leaked, use the command replace")
 	case !settings.HasPassword:
-		return Resultf(withoutPassword, "has no password")
+		return Resultf(Unchanged, "has no password")
 	case settings.Directory == "" && !settings.SelfManaged:
 		return Resultf(Skipped, "cannot be rotated until it has a directory: name one with `%s`",
 			shell.Mount(s.Mount).Patch("integrations/"+s.Name, "directory=NAME"))

@@ -118,7 +118,7 @@ type integrationReads struct {
 	servedTTLByVersion      [2]servedTTLExpiry // for the last two credential versions, indexed by version%2
 	hours                   []hourOfReads      // unsorted; only hours with reads
 	readers                 []PasswordReader   // the most recent readers, unsorted
-	watchers                lockout.Readers    // the proxies and clients that have sent their ID
+	replicas                lockout.Readers    // the proxies and clients that have sent their ID
 	crowdedAt               time.Time          // when more of them were last busy than is safe
 }
 

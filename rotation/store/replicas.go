@@ -9,15 +9,15 @@ import (
 
 // This file remembers the proxies and clients that are busy with each password. Package lockout decides what follows from that.
 
-// UpdateWatchers replaces the proxies and clients of the named integration's password with the result of change, which must not block.
-func (s *Store) UpdateWatchers(name string, now time.Time, change func(lockout.Readers) lockout.Readers) {
+// UpdateReplicas replaces the proxies and clients of the named integration's password with the result of change, which must not block.
+func (s *Store) UpdateReplicas(name string, now time.Time, change func(lockout.Readers) lockout.Readers) {
 	t := &s.cache.credentialReads
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
 	r := t.getOrCreateReads(name, now)
-	r.watchers = change(r.watchers)
-	if r.watchers.Busy(now) > lockout.SafeReaders {
+	r.replicas = change(r.replicas)
+	if r.replicas.Busy(now) > lockout.SafeReaders {
 		r.crowdedAt = now
 	}
 }
