@@ -99,8 +99,9 @@ func sweepToTheEnd(m *mounttest.Mount) {
 }
 
 // TestReleasedSettingsAndLockSurviveUpgrade checks what the mounts of d24cafb7 and later store beyond those of earlier releases.
+//
+// It does not run in parallel with other tests, because its lookup has a limit in real time, which they can use up on a slow machine.
 func TestReleasedSettingsAndLockSurviveUpgrade(t *testing.T) {
-	t.Parallel()
 	forReleasesSince(t, "d24cafb7", checkSettingsAndLock)
 }
 
