@@ -33,7 +33,7 @@ type visit struct {
 	method, path string
 	hasUsers     bool // the web config file has users
 	loggedIn     bool // the request has a login that the web config file accepts
-	local        bool // the connection is to a loopback address, and the Host header names this machine
+	local        bool // see isLocal
 	publicPage   bool
 }
 
@@ -61,12 +61,10 @@ func (v visit) refusal() (status int, text string) {
 func guard(next http.Handler, users *Users, current func() config.Config) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		c := current()
-		// Test the local address, because the sidecar of a service mesh forwards strangers from a loopback address.
-		address, _ := r.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr)
 		v := visit{
 			method:     r.Method,
 			path:       r.URL.Path,
-			local:      address != nil && address.IP.IsLoopback() && IsOwnHost(r.Host, c.ExternalURL),
+			local:      isLocal(r, c.ExternalURL),
 			publicPage: c.PublicPage,
 		}
 		v.loggedIn, v.hasUsers = users.Authenticate(r)
@@ -83,6 +81,19 @@ func guard(next http.Handler, users *Users, current func() config.Config) http.H
 		setSecurityHeaders(w.Header())
 		http.Error(w, text, status)
 	})
+}
+
+// isLocal reports whether a request was sent to a loopback address, under a name of this machine. A reverse proxy on this machine makes
+// strangers look like that, so a forwarded request counts only if the operator has declared the proxy by setting externalURL.
+func isLocal(r *http.Request, externalURL string) bool {
+	forwarded := r.Header["Forwarded"] != nil || r.Header["X-Forwarded-For"] != nil
+	if forwarded && externalURL == "" {
+		return false
+	}
+
+	// Test the local address, because the sidecar of a service mesh forwards strangers from a loopback address.
+	address, _ := r.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr)
+	return address != nil && address.IP.IsLoopback() && IsOwnHost(r.Host, externalURL)
 }
 
 // IsOwnHost reports whether a Host header names an IP address, localhost or the host of ownURL. Rejecting other names prevents DNS

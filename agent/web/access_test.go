@@ -25,6 +25,7 @@ type visitor struct {
 	local, host string
 	password    string // of the user reader
 	tls         *tls.ConnectionState
+	header      string // by which a reverse proxy says that it has forwarded the request
 }
 
 func (v visitor) send(h http.Handler, route string) *httptest.ResponseRecorder {
@@ -34,6 +35,9 @@ func (v visitor) send(h http.Handler, route string) *httptest.ResponseRecorder {
 	request.Host = v.host
 	request.RemoteAddr = "127.0.0.6:40000" // as from the sidecar of a service mesh
 	request.TLS = v.tls
+	if v.header != "" {
+		request.Header.Set(v.header, "192.0.2.7")
+	}
 	if v.password != "" {
 		request.SetBasicAuth("reader", v.password)
 	}
@@ -124,6 +128,35 @@ func TestWhoGetsIn(t *testing.T) {
 				t.Errorf("got %d reloads with the status %d", a.reloads, row.want.Reload)
 			}
 		})
+	}
+}
+
+func TestForwardedRequestIsNotLocal(t *testing.T) {
+	t.Parallel()
+	users := write(t, t.TempDir(), "web.yaml", usersText(t, "reader"))
+
+	type statuses struct{ Page, Report, Reload, Metrics, Probe int }
+	open := statuses{200, 200, 200, 200, 200}
+	for name, row := range map[string]struct {
+		config    config.Config
+		webConfig string
+		want      statuses
+	}{
+		"by default":        {want: statuses{403, 403, 403, 200, 200}},
+		"with public_page":  {config: config.Config{PublicPage: true}, want: statuses{200, 200, 403, 200, 200}},
+		"with external_url": {config: config.Config{ExternalURL: "https://agent.example.com"}, want: open},
+		"with a login":      {webConfig: users, want: open},
+	} {
+		for _, header := range []string{"Forwarded", "x-forwarded-for"} {
+			h := guarded(&fakeAgent{healthy: true}, row.webConfig, row.config)
+			stranger := visitor{local: "127.0.0.1:9720", host: "127.0.0.1:9720", password: "right", header: header}
+			status := func(route string) int { return stranger.send(h, route).Code }
+
+			got := statuses{status("GET /"), status("GET /api/v1/report"), status("POST /-/reload"), status("GET /metrics"), status("GET /healthz")}
+			if got != row.want {
+				t.Errorf("%s and %s: got %+v, want %+v", name, header, got, row.want)
+			}
+		}
 	}
 }
 
