@@ -12,6 +12,10 @@ import (
 // MaxNameLength is the most characters in the name of a new integration, policy, directory or signer. Stored names may be longer.
 const MaxNameLength = 128
 
+// MaxUsernameLength is the most characters in a user name or client ID. It is far above Fusion's own limit, and catches a file that was
+// pasted by mistake.
+const MaxUsernameLength = 256
+
 // An Integration holds the non-secret settings of one Oracle user on one pod.
 type Integration struct {
 	Name string

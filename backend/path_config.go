@@ -21,8 +21,6 @@ const (
 	// maxConcurrentChecks is the upper bound for max_concurrent_checks. Without it, a typo could open a connection for every integration at
 	// once.
 	maxConcurrentChecks = 256
-	// maxHostPatterns limits allowed_hosts, because each request to Oracle is compared with every pattern.
-	maxHostPatterns = 256
 	// minAuditRetention is the lower bound for audit_retention, so that an administrator cannot erase recent events by lowering it.
 	minAuditRetention = 35 * account.Day
 	maxAuditRetention = 3650 * account.Day
@@ -181,8 +179,8 @@ func mergeConfig(config store.Config, f fields) (store.Config, error) {
 		return config, err
 	}
 
-	if len(config.AllowedHosts) == 0 || len(config.AllowedHosts) > maxHostPatterns {
-		return config, usererror.BadRequest("allowed_hosts must list 1 to %d hosts", maxHostPatterns)
+	if len(config.AllowedHosts) == 0 || len(config.AllowedHosts) > oracle.MaxHostPatterns {
+		return config, usererror.BadRequest("allowed_hosts must list 1 to %d hosts", oracle.MaxHostPatterns)
 	}
 	patterns := make([]string, len(config.AllowedHosts))
 	for i, text := range config.AllowedHosts {

@@ -12,6 +12,9 @@ import (
 	"unicode"
 )
 
+// MaxCACert is the most bytes in ca_cert. It is large enough for a long certificate chain.
+const MaxCACert = 64 << 10
+
 // These patterns find PEM blocks anywhere. encoding/pem requires them to start a line, and so misses blocks that follow a
 // byte-order mark, are indented, or were concatenated without a newline.
 var (

@@ -22,6 +22,9 @@ var (
 // DefaultHostPattern is the default of allowed_hosts.
 const DefaultHostPattern = "*.oraclecloud.com"
 
+// MaxHostPatterns limits allowed_hosts, because each request to Oracle is compared with every pattern.
+const MaxHostPatterns = 256
+
 // maxHostLength is the longest host name that DNS can carry (RFC 1035, 2.3.4).
 const maxHostLength = 253
 
@@ -34,6 +37,10 @@ var (
 	// podPath matches a URL whose path begins with one of the applications that a pod serves.
 	podPath = regexp.MustCompile(`(?i)^(https://[^/?#]+)/+` +
 		`((fscm|hcm|crm)(RestApi|Service|UI)|fndSetup|homePage|xmlpserver|analytics)([/?#;]|\s*$)`)
+	// signInAddress matches an address at one of the hosts to which a pod sends a browser for the login: Access Manager's, as in
+	// login-abcd.fa.ocs.oraclecloud.com or abcd.login.us2.oraclecloud.com, and an identity domain's.
+	signInAddress = regexp.MustCompile(`(?i)^(https?://)?(login-[\w-]+\.fa|([\w-]+\.)?login|idcs-[\w.-]+\.identity)(\.[\w-]+)*` +
+		`\.oracle(gov)?cloud\d*\.[a-z]+\.?([:/?#]|$)`)
 )
 
 // ParseServerURL returns a canonical server URL: https, a lower-case host, the port unless it is 443, and no path. It is idempotent.
@@ -105,6 +112,19 @@ func CutPodPath(text string) (address string, cut bool) {
 		return match[1], true
 	}
 	return text, false
+}
+
+// ErrSignInAddress is the error of CheckNotSignIn. It follows the name of a field or flag.
+var ErrSignInAddress = errors.New("is a sign-in address, and not a pod: give the pod's address, which the browser shows after you have signed in, " +
+	"such as abcd.fa.us2.oraclecloud.com")
+
+// CheckNotSignIn returns ErrSignInAddress if text is a host or URL of Oracle's sign-in pages. Browsers save a password under that address,
+// but only the pod can verify it.
+func CheckNotSignIn(text string) error {
+	if signInAddress.MatchString(strings.TrimSpace(text)) {
+		return ErrSignInAddress
+	}
+	return nil
 }
 
 // Host returns the host and port of a canonical server URL. They identify the pod.

@@ -304,3 +304,22 @@ func TestCutPodPathCutsOnlyPathsOfAPod(t *testing.T) {
 		}
 	}
 }
+
+func TestSignInAddressIsNoPod(t *testing.T) {
+	t.Parallel()
+	for address, want := range map[string]error{
+		"https://login-abcd-saasfaprod1.fa.ocs.oraclecloud.com/oam/server/obrareq.cgi?encquery=1": oracle.ErrSignInAddress,
+		" LOGIN-abcd.FA.ocs.oraclecloud.eu:443 ":                                                  oracle.ErrSignInAddress,
+		"https://abcd.login.us2.oraclecloud.com/oam/":                                             oracle.ErrSignInAddress,
+		"https://idcs-0123.identity.oraclecloud.com/ui/v1/signin":                                 oracle.ErrSignInAddress,
+		"http://idcs-0123.us-langley-idcs-1.identity.oraclegovcloud.com.":                         oracle.ErrSignInAddress,
+		"https://abcd.fa.us2.oraclecloud.com/fscmUI/?back=login-abcd.fa.ocs.oraclecloud.com":      nil,
+		"fa-login-saasfaprod1.fa.ocs.oraclecloud.com":                                             nil,
+		"idcs-test.fa.us2.oraclecloud.com":                                                        nil,
+		"login-erp.example.com":                                                                   nil,
+	} {
+		if got := oracle.CheckNotSignIn(address); !errors.Is(got, want) {
+			t.Errorf("CheckNotSignIn(%q) = %v, want %v", address, got, want)
+		}
+	}
+}

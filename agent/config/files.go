@@ -15,8 +15,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// maxSecretFile is the size limit of a file with a secret, in bytes.
-const maxSecretFile = 64 << 10
+// MaxSecretFile is the size limit of a file with a secret, in bytes.
+const MaxSecretFile = 64 << 10
 
 // ErrEmpty reports that a secret's file has no visible character.
 var ErrEmpty = errors.New("is empty")
@@ -24,14 +24,14 @@ var ErrEmpty = errors.New("is empty")
 // ReadSecret returns the secret in a UTF-8 or UTF-16 file. It trims white space and invisible characters that an editor may have
 // added. Each line is trimmed separately, because a file may list several keys.
 func ReadSecret(path string) (secret.Value, error) {
-	raw, err := readAtMost(path, maxSecretFile+1)
+	raw, err := readAtMost(path, MaxSecretFile+1)
 	switch {
 	case errors.Is(err, fs.ErrNotExist), errors.Is(err, fs.ErrPermission):
 		return secret.Value{}, fmt.Errorf("cannot read %s (%w): create the file, and allow the agent's user to read it", path, errors.Unwrap(err))
 	case err != nil:
 		return secret.Value{}, fmt.Errorf("cannot read %s (%w): check that it is a file", path, errors.Unwrap(err))
-	case len(raw) > maxSecretFile:
-		return secret.Value{}, fmt.Errorf("%s is too large for a secret, which has at most %d KiB: name the right file", path, maxSecretFile>>10)
+	case len(raw) > MaxSecretFile:
+		return secret.Value{}, fmt.Errorf("%s is too large for a secret, which has at most %d KiB: name the right file", path, MaxSecretFile>>10)
 	}
 
 	text, err := input.Decode(raw)

@@ -109,7 +109,7 @@ func (c Config) fileProblem(key, path string) string {
 	case "vault.auth.client_cert": // checked with its key
 	default: // all other files hold a secret
 		if _, err := ReadSecret(path); err != nil {
-			return fmt.Sprintf("is too large for a secret, which has at most %d KiB: name the right file", maxSecretFile>>10)
+			return fmt.Sprintf("is too large for a secret, which has at most %d KiB: name the right file", MaxSecretFile>>10)
 		}
 	}
 

@@ -3,6 +3,7 @@ package estate
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -120,6 +121,13 @@ func (s Status) Unreadable() bool { return s.Reason == account.ReasonStorageUnre
 
 // Critical reports whether the severity is critical.
 func (s Status) Critical() bool { return s.Severity == account.SeverityCritical }
+
+// CannotLogIn reports whether the status shows that the account cannot log in to Oracle. Disabling an integration in Vault does not make its
+// account unusable.
+func (s Status) CannotLogIn() bool {
+	states := []account.State{account.StateUnresolved, account.StateLocked, account.StateMustChange, account.StateExpired, account.StateRejected}
+	return s.PasswordRefused || slices.Contains(states, s.State) || s.Reason == account.ReasonInactive
+}
 
 // Unreachable reports whether the state is unreachable.
 func (s Status) Unreachable() bool { return s.State == account.StateUnreachable }

@@ -140,10 +140,9 @@ func (s siteAddress) matchesURL(serverURL string) bool {
 	return ok && s.host == pod.host && (s.port == "" || s.port == pod.port || (s.port == "443" && pod.port == ""))
 }
 
-// resemblesPod reports whether s has the host name of a Fusion pod. It excludes the similar host of a pod's sign-in page, which begins with
-// "login-".
+// resemblesPod reports whether s has the host name of a Fusion pod. It excludes the similar host of a pod's sign-in page.
 func (s siteAddress) resemblesPod() bool {
-	return strings.HasSuffix(s.host, ".oraclecloud.com") && strings.Contains(s.host, ".fa.") && !strings.HasPrefix(s.host, "login-")
+	return strings.HasSuffix(s.host, ".oraclecloud.com") && strings.Contains(s.host, ".fa.") && oracle.CheckNotSignIn(s.host) == nil
 }
 
 // defaultURL returns the pod's base URL from the flag --set server_url, or "" if that flag is not given.

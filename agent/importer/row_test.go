@@ -1,12 +1,15 @@
 package importer
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
+
+	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 const fusion = "https://abcd.fa.us2.oraclecloud.com"
@@ -166,6 +169,26 @@ func TestPodIsChosenAmongSeveralAddresses(t *testing.T) {
 		if got := source.Users[0].Warnings; len(got) != c.warnings {
 			t.Errorf("%s: got the warnings %q", c.addresses, got)
 		}
+	}
+}
+
+// A browser's export has the address at which the password was typed.
+func TestSignInAddressIsRefused(t *testing.T) {
+	const signIn = "https://login-abcd-saasfaprod1.fa.ocs.oraclecloud.com/oam/server/obrareq.cgi"
+	const export = "name,url,username,password\na," + signIn + ",A,1\nb,https://idcs-1.identity.oraclecloud.com/ui/v1/signin,B,2\nc," + fusion + ",C,3\n"
+
+	for _, set := range []map[string]string{nil, {"server_url": fusion}} {
+		users := read(t, export, Options{AllowedHosts: []string{"*.oraclecloud.com"}, DefaultsByField: set}).Users
+		for i, want := range []error{oracle.ErrSignInAddress, oracle.ErrSignInAddress, nil} {
+			if !errors.Is(users[i].Err, want) {
+				t.Errorf("with %v, %s has the error %v, want %v", set, users[i].Where, users[i].Err, want)
+			}
+		}
+	}
+
+	_, err := ReadCSV([]byte("user,password\nA,1\n"), Options{DefaultsByField: map[string]string{"server_url": signIn}})
+	if !errors.Is(err, oracle.ErrSignInAddress) {
+		t.Errorf("for a sign-in address in --set, got %v, want %v", err, oracle.ErrSignInAddress)
 	}
 }
 

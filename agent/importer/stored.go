@@ -36,13 +36,6 @@ func storedAccounts(s estate.Status) []storedAccount {
 	return []storedAccount{standby, current}
 }
 
-// cannotLogIn reports whether the status shows that the account cannot log in to Oracle. Disabling an integration in Vault does not make its
-// account unusable.
-func (a storedAccount) cannotLogIn() bool {
-	states := []account.State{account.StateUnresolved, account.StateLocked, account.StateMustChange, account.StateExpired, account.StateRejected}
-	return a.PasswordRefused || slices.Contains(states, a.State) || a.Reason == account.ReasonInactive
-}
-
 // passwordField returns the field in which the source has the password of an account, or "". Rotations exchange the accounts of a
 // pair, so it may differ from the engine's field.
 func (u User) passwordField(id account.ID) string {
@@ -62,7 +55,7 @@ func (t *targetMount) replaceRefusedPasswords(ctx context.Context, u User, s est
 
 	stored := storedAccounts(s)
 	if s.Access == account.AccessToken {
-		if stored[0].cannotLogIn() {
+		if stored[0].CannotLogIn() {
 			return fleet.Resultf(fleet.Failed, "is already stored without a password, but cannot log in: %s", s.Message).
 				WithDefaultRepairCommand(s.RepairCommand)
 		}
@@ -74,7 +67,7 @@ func (t *targetMount) replaceRefusedPasswords(ctx context.Context, u User, s est
 		switch field := u.passwordField(a.id); {
 		case a.PasswordRefused && field != "":
 			steps = append(steps, t.replaceRefusedPassword(ctx, u, s, a, dryRun))
-		case a.cannotLogIn():
+		case a.CannotLogIn():
 			steps = append(steps, fleet.Resultf(fleet.Failed, "%s cannot log in, and no password was compared or taken: %s If the password changed, run %s",
 				a.Username, a.Message, t.patchCommand(s, a.passwordAPIField+"=@FILE")).WithDefaultRepairCommand(a.RepairCommand))
 		case field != "":

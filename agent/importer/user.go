@@ -184,7 +184,7 @@ func (u *User) flagBadNameOrColumns(title, password string) {
 	if u.nameSourceField == fieldName {
 		nameSource = title
 	}
-	u.columnsSeemRight = len(password) >= input.MinPassword && !resemblesUsername(password) && !strings.Contains(nameSource, password)
+	u.columnsSeemRight = MayBePassword(password) && !strings.Contains(nameSource, password)
 
 	switch {
 	case u.Err != nil:
@@ -255,6 +255,11 @@ func resemblesUsername(text string) bool {
 	return usernameShape.MatchString(text) && !input.ResemblesPassword(text)
 }
 
+// MayBePassword reports whether text, which was given as a user name, could be a password in the wrong place.
+func MayBePassword(text string) bool {
+	return len(text) >= input.MinPassword && !resemblesUsername(text)
+}
+
 // checkFields returns an error if a required field is empty, or if a password appears in a field that is visible in the status.
 func (u User) checkFields() error {
 	// With a signer, the password is optional, unless the source has a column or key for it.
@@ -311,7 +316,7 @@ func (u User) request() engine.Fields {
 // successful login to Oracle has shown that the columns are right.
 func (u User) nameUnlessPasswordLike() string {
 	origin := u.get(u.nameSourceField)
-	doubtful := (len(origin) >= input.MinPassword && !resemblesUsername(origin)) || (!u.columnsSeemRight && input.ResemblesWeakPassword(origin))
+	doubtful := MayBePassword(origin) || (!u.columnsSeemRight && input.ResemblesWeakPassword(origin))
 	if input.ResemblesPassword(origin) || (u.nameSourceField == fieldUsername && (doubtful || origin == "")) {
 		return ""
 	}

@@ -31,6 +31,10 @@ func parseName(text string) (string, error) {
 
 // parsePodURL returns a pod's base URL, given its host name or the URL of any of its pages.
 func parsePodURL(text string) (string, error) {
+	if err := oracle.CheckNotSignIn(text); err != nil {
+		return "", err
+	}
+
 	if !strings.Contains(text, "://") {
 		text = "https://" + text
 	}

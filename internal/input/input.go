@@ -11,8 +11,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-// maxSecret is the longest password that an identity domain allows (OCI IAM, custom password policy).
-const maxSecret = 500
+// MaxSecret is the longest password that an identity domain allows (OCI IAM, custom password policy).
+const MaxSecret = 500
 
 // IsLine reports whether text has at most limit characters, and no control character.
 func IsLine(text string, limit int) bool {
@@ -22,8 +22,8 @@ func IsLine(text string, limit int) bool {
 // CheckSecret validates a password or client secret. It catches invisible characters before they cause a failed login, which would
 // count towards a lockout. The error names the character and its position, but no other part of the secret.
 func CheckSecret(field, text string) error {
-	if len(text) > maxSecret {
-		return usererror.BadRequest("%s must be at most %d bytes", field, maxSecret)
+	if len(text) > MaxSecret {
+		return usererror.BadRequest("%s must be at most %d bytes", field, MaxSecret)
 	}
 	if err := CheckVisible(field, text); err != nil {
 		return err

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/input"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -59,7 +60,7 @@ func (p Allowlist) apply(usernames, hosts, integrations *[]string) (warnings []s
 }
 
 func isInvalidIntegrationPattern(pattern string) bool {
-	return len(pattern) > maxUsername || !integrationPattern.MatchString(pattern)
+	return len(pattern) > account.MaxUsernameLength || !integrationPattern.MatchString(pattern)
 }
 
 func broadPatternWarnings(usernames, hosts []string) (warnings []string) {
@@ -97,8 +98,8 @@ func checkUsernames(patterns []string) error {
 	}
 
 	for _, pattern := range patterns {
-		if !input.IsLine(pattern, maxUsername) || strings.TrimSpace(pattern) != pattern {
-			return fmt.Errorf("must be user names in which * matches any characters, each with at most %d characters", maxUsername)
+		if !input.IsLine(pattern, account.MaxUsernameLength) || strings.TrimSpace(pattern) != pattern {
+			return fmt.Errorf("must be user names in which * matches any characters, each with at most %d characters", account.MaxUsernameLength)
 		}
 		if breaksSCIMFilter(pattern) {
 			return errors.New("must not contain a quotation mark or a backslash, because directories cannot look such a user up")

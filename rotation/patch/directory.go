@@ -181,7 +181,7 @@ func (d *directoryDraft) applyLogin() error {
 	case e.UserOrClientID == "", e.Secret.IsZero():
 		return usererror.BadRequest("a directory of type %s needs %s and %s", e.Kind, userField, secretField)
 	case !validUsername(e.UserOrClientID):
-		return usererror.BadRequest("%s must have at most %d characters, and no colon, line break or surrounding space", userField, maxUsername)
+		return usererror.BadRequest("%s must have at most %d characters, and no colon, line break or surrounding space", userField, account.MaxUsernameLength)
 	case breaksSCIMFilter(e.UserOrClientID):
 		return usererror.BadRequest("%s must not contain a quotation mark or a backslash, because directories cannot look such a user up", userField)
 	}

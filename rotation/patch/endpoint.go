@@ -16,8 +16,6 @@ import (
 const (
 	defaultTimeout = 30 * time.Second
 	maxTimeout     = 60 * time.Second
-	// maxCACert is large enough for a long certificate chain.
-	maxCACert = 64 << 10
 )
 
 // Endpoint holds the fields that say how to reach a pod or an identity domain.
@@ -102,9 +100,9 @@ func ApplyCACert(f Field[string], stored string) (text string, warnings []string
 		return stored, nil, nil
 	}
 
-	if len(text) > maxCACert {
+	if len(text) > oracle.MaxCACert {
 		return "", nil, usererror.BadRequest("ca_cert must have at most %d KiB: send only the CA of the pod or identity domain, "+
-			"because the engine already trusts the system's bundle", maxCACert>>10)
+			"because the engine already trusts the system's bundle", oracle.MaxCACert>>10)
 	}
 	if _, err := oracle.ParseCACert(text); err != nil {
 		return "", nil, usererror.BadRequest("%v", err)

@@ -11,17 +11,14 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// maxUsername is far above Fusion's own limit. It catches a file that was pasted by mistake.
-const maxUsername = 256
-
 // validUsername reports whether name is valid for Basic authentication, is not too long and has no surrounding space.
 func validUsername(name string) bool {
-	return input.IsLine(name, maxUsername) && strings.TrimSpace(name) == name && !strings.Contains(name, ":")
+	return input.IsLine(name, account.MaxUsernameLength) && strings.TrimSpace(name) == name && !strings.Contains(name, ":")
 }
 
 func errInvalidUsername(field string) error {
 	return usererror.BadRequest("%s must be the user's name as Fusion shows it: "+
-		"at most %d characters, and no colon, line break or surrounding space", field, maxUsername)
+		"at most %d characters, and no colon, line break or surrounding space", field, account.MaxUsernameLength)
 }
 
 // applyUsernameAndPassword applies username and password. Only new values are searched for invisible characters, so that stored entries

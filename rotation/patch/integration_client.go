@@ -91,7 +91,7 @@ func parseClientLogin(login store.LoginWithFieldNames) (_ store.LoginWithFieldNa
 		return login, usererror.BadRequest("token_url %v", err)
 	}
 	if !validUsername(login.Username) {
-		return login, usererror.BadRequest("client_id must be copied from Oracle's console: at most %d characters, without a colon", maxUsername)
+		return login, usererror.BadRequest("client_id must be copied from Oracle's console: at most %d characters, without a colon", account.MaxUsernameLength)
 	}
 	return login, cmp.Or(
 		checkOAuthText("client_id", login.Username),
