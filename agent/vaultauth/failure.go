@@ -2,6 +2,7 @@ package vaultauth
 
 import (
 	"context"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"io"
@@ -198,6 +199,9 @@ func transportFailure(err error) *Failure {
 		text = "Vault uses http at this address, but vault.address (or VAULT_ADDR) begins with https: correct the address"
 	case netfail.Certificate:
 		text = "Vault's certificate is not trusted (" + detail + "): set vault.ca_cert (or VAULT_CACERT) to the certificate of its CA"
+		if errors.As(err, new(x509.HostnameError)) {
+			text = "Vault's certificate is for another name (" + detail + "): set vault.address (or VAULT_ADDR) to a name that the certificate has"
+		}
 	default:
 		text = "cannot connect to Vault (" + detail + "): check that it is running, and check vault.address (or VAULT_ADDR)"
 	}

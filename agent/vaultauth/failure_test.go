@@ -3,7 +3,10 @@ package vaultauth_test
 import (
 	"encoding/json"
 	"fmt"
+	"io"
+	"log"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 
@@ -127,6 +130,23 @@ func TestHTTPSAddressOfHTTPServerIsExplained(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := session.Login(t.Context()); err == nil || !strings.Contains(err.Error(), "Vault uses http at this address") {
+		t.Errorf("it says %v", err)
+	}
+}
+
+// Another CA cannot help if the certificate lacks the address.
+func TestCertificateForAnotherNameIsExplained(t *testing.T) {
+	server := httptest.NewUnstartedServer(nil)
+	server.Config.ErrorLog = log.New(io.Discard, "", 0)
+	server.StartTLS()
+	defer server.Close()
+
+	address := strings.Replace(server.URL, "127.0.0.1", "localhost", 1)
+	session, err := vaultauth.New(config.Vault{Address: address, Auth: approle(t, "x")}, (&logBuffer{}).logger())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := session.Login(t.Context()); err == nil || !strings.Contains(err.Error(), "a name that the certificate has") {
 		t.Errorf("it says %v", err)
 	}
 }
