@@ -58,8 +58,8 @@ func (r *run) ask(ctx context.Context, flag, given, question string, parse func(
 	}
 }
 
-// askSecret is like ask for a password, whose flag names a file.
-func (r *run) askSecret(ctx context.Context, flag, file, question string) (secret.Value, error) {
+// askSecret is like ask for a password, whose flag names a file. The password has at most limit bytes.
+func (r *run) askSecret(ctx context.Context, flag, file, question string, limit int) (secret.Value, error) {
 	switch {
 	case file != "":
 		text, err := readFile(flag, file)
@@ -68,7 +68,7 @@ func (r *run) askSecret(ctx context.Context, flag, file, question string) (secre
 		}
 
 		password := secret.New(secret.TrimLineBreaks(text))
-		if err := checkPassword(password); err != nil {
+		if err := checkPassword(password, limit); err != nil {
 			return secret.Value{}, fmt.Errorf("the password in %s %w", flag, err)
 		}
 		return password, nil
@@ -84,7 +84,7 @@ func (r *run) askSecret(ctx context.Context, flag, file, question string) (secre
 			return secret.Value{}, err
 		}
 
-		if err = checkPassword(password); err == nil {
+		if err = checkPassword(password, limit); err == nil {
 			return password, nil
 		}
 		r.Person.Say("The password " + err.Error() + ".")
@@ -92,10 +92,14 @@ func (r *run) askSecret(ctx context.Context, flag, file, question string) (secre
 }
 
 // checkPassword refuses what would only spend a login.
-func checkPassword(password secret.Value) error {
-	if password.IsZero() {
+func checkPassword(password secret.Value, limit int) error {
+	switch {
+	case password.IsZero():
 		return errors.New("is empty")
+	case len(password.Reveal()) > limit:
+		return fmt.Errorf("has more than %d bytes: give only the password", limit)
 	}
+
 	_, err := importer.CheckPassword(password.Reveal())
 	return err
 }

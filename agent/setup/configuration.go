@@ -98,6 +98,7 @@ func (r *run) vaultAddress() string {
 
 // writeConfig writes the configuration, unless it exists.
 func (r *run) writeConfig(ctx context.Context) error {
+	r.noteVariables()
 	if r.kept != nil {
 		r.sayf("%s is kept", r.ConfigFile)
 		return nil

@@ -20,6 +20,7 @@ const (
 	secretIDFile     = "secret-id"
 	smtpPasswordFile = "smtp-password"
 	vaultCAFile      = "vault-ca.pem"
+	environmentFile  = "environment"
 	stateFolder      = "state"
 )
 
@@ -30,6 +31,8 @@ func mountSuffix(mount string) string {
 	}
 	return "-" + importer.Slug(mount)
 }
+
+func (r *run) defaultConfigFile() string { return "agent" + mountSuffix(r.Mount) + ".yaml" }
 
 // folder returns the folder for the agent's secrets and state, such as agent.d for agent.yaml.
 func (r *run) folder() string { return strings.TrimSuffix(r.ConfigFile, ".yaml") + ".d" }

@@ -3,6 +3,7 @@ package setup
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"net/url"
 	"slices"
 	"strings"
@@ -66,6 +67,10 @@ func (r *run) allowPod(ctx context.Context) (err error) {
 	if slices.Equal(settings.AllowedHosts, wanted) {
 		r.sayf("%s", list)
 		return nil
+	}
+
+	if len(wanted) > oracle.MaxHostPatterns {
+		return fmt.Errorf("allowed_hosts holds at most %d hosts, and has no room for the pod: remove hosts that are not in use", oracle.MaxHostPatterns)
 	}
 
 	r.newPod = !slices.ContainsFunc(inUse, r.hasPodsHost)

@@ -33,6 +33,7 @@ func (r *run) askMail(ctx context.Context) (err error) {
 			r.To = splitAddresses(to)
 			return text, receiverProblem(r.receiver(), q.key)
 		})
+		r.To = splitAddresses(to) // forget an invalid answer
 		if err != nil {
 			return err
 		}
@@ -66,7 +67,7 @@ func (r *run) askMailPassword(ctx context.Context) (err error) {
 	}
 
 	if r.SMTPUser != "" && !exists(receiver.PasswordFile) {
-		r.smtpPassword, err = r.askSecret(ctx, "--smtp-password-file", r.SMTPPasswordFile, "Password of "+r.SMTPUser+":")
+		r.smtpPassword, err = r.askSecret(ctx, "--smtp-password-file", r.SMTPPasswordFile, "Password of "+r.SMTPUser+":", config.MaxSecretFile)
 	}
 	return err
 }
@@ -141,7 +142,7 @@ func (r *run) testMail(ctx context.Context) error {
 			return nil
 		}
 
-		err = fmt.Errorf("%s: %s", r.SMTPServer, inMailFlags.Replace(err.Error()))
+		err = fmt.Errorf("%s: %w\n%s", r.SMTPServer, err, mailFlags)
 		if !r.smtpPassword.IsZero() {
 			return errors.Join(err, os.Remove(r.file(smtpPasswordFile)))
 		}
@@ -149,12 +150,6 @@ func (r *run) testMail(ctx context.Context) error {
 	})
 }
 
-// inMailFlags makes the advice for a receiver's keys fit this command, because the file with those keys does not exist yet.
-var inMailFlags = strings.NewReplacer(
-	"set tls to ", "add --smtp-tls ",
-	"smtp_server", "--smtp",
-	"mailbox in username", "mailbox in --smtp-user",
-	"username and the content of password_file", "--smtp-user and its password, typed or in --smtp-password-file",
-	"username and password_file", "--smtp-user and --smtp-password-file",
-	"check that from ", "check that --from ",
-)
+// mailFlags follows the error of a test mail, which names the keys of a file that does not exist yet.
+const mailFlags = "in setup, smtp_server is --smtp, tls is --smtp-tls, username is --smtp-user, password_file is --smtp-password-file, " +
+	"and from and to are --from and --to"

@@ -12,15 +12,15 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hashicorp/vault/api"
-
 	"vault-plugin-secrets-oracle-financials/agent/engine"
-	"vault-plugin-secrets-oracle-financials/agent/oneshot"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
 // PluginName is the name of the plugin's file in a package, and of the plugin in Vault's catalog.
 const PluginName = "vault-plugin-secrets-oracle-financials"
+
+const catalogPath = "sys/plugins/catalog"
 
 // A plugin is a file that Vault's catalog does not have yet.
 type plugin struct {
@@ -38,6 +38,7 @@ func (r *run) mountEngine(ctx context.Context) error {
 		return nil
 	}
 
+	r.may(ctx, r.Vault, "sys/mounts/"+r.Mount, "update") // ask now, because the next step may fail
 	if err := r.register(ctx); err != nil {
 		return err
 	}
@@ -63,10 +64,13 @@ func (r *run) mountEngine(ctx context.Context) error {
 	return nil
 }
 
-// readMount reads the mount, if it exists.
+// readMount reads the mount, if it exists. If the token may not see it, the rehearsal plans a new one, which needs the most capabilities.
 func (r *run) readMount(ctx context.Context) error {
-	r.may(ctx, r.Vault, r.Mount+"/info", "read")
+	seesInfo := r.may(ctx, r.Vault, r.Mount+"/info", "read")
 	r.may(ctx, r.Vault, r.Mount+"/report", "read")
+	if !seesInfo {
+		return nil
+	}
 
 	var info struct{ Name string }
 	err := r.Engine.Read(ctx, r.Mount, "info", nil, &info)
@@ -79,10 +83,13 @@ func (r *run) readMount(ctx context.Context) error {
 		return err
 	}
 
-	r.mounted = &oneshot.Read(ctx, r.Engine, []string{r.Mount})[0]
-	if !r.mounted.Up {
-		return errors.New(r.mounted.ReadFault)
+	pages, err := engine.ReadAllPages("", func(since, after string) (estate.ReportPage, error) {
+		return r.Engine.ReadStatusReport(ctx, r.Mount, since, after)
+	})
+	if err != nil {
+		return err
 	}
+	r.mounted = new(estate.Mount{Path: r.Mount}.WithReport(pages...))
 	return nil
 }
 
@@ -90,17 +97,26 @@ func (r *run) readMount(ctx context.Context) error {
 // may run it.
 func (r *run) register(ctx context.Context) error {
 	root := r.Vault.WithNamespace("") // only the root namespace has the catalog and Vault's settings
-	r.may(ctx, root, "sys/plugins/catalog", "read")
-	catalog, err := root.Sys().ListPluginsWithContext(ctx, &api.ListPluginsInput{})
-	if err != nil {
-		return vaultError("read sys/plugins/catalog", err)
+	if namespace := r.Engine.Namespace(); namespace != "" {
+		switch catalog, err := r.peek(ctx, root, catalogPath); {
+		case err != nil:
+			return err
+		case catalog == nil:
+			return r.relyOnRootNamespace(ctx, namespace)
+		}
 	}
-	if slices.ContainsFunc(catalog.Details, func(p api.PluginDetails) bool { return p.Name == PluginName }) {
-		r.sayf("already registered")
-		r.notef("Every Vault node needs the registered file, which setup cannot check.")
+
+	catalog, err := r.read(ctx, root, catalogPath)
+	if err != nil {
+		return err
+	}
+	if hasPlugin(catalog) {
+		r.sayRegistered()
 		return nil
 	}
 
+	entry := catalogPath + "/secret/" + PluginName
+	r.may(ctx, root, entry, "update", "sudo") // ask now, because the next steps may fail
 	settings, err := r.read(ctx, root, "sys/config/state/sanitized")
 	if err != nil {
 		return err
@@ -122,14 +138,45 @@ func (r *run) register(ctx context.Context) error {
 	err = r.create(ctx, root, creation{
 		planned:      "register " + p.version,
 		done:         "registered as " + p.version,
-		path:         "sys/plugins/catalog/secret/" + PluginName,
+		path:         entry,
 		capabilities: []string{"update", "sudo"},
 		fields:       map[string]any{"command": filepath.Base(p.target), "sha256": p.checksum, "version": p.version},
 	})
 	if err != nil {
-		return fmt.Errorf("%w: if Vault lacks the file, %s", err, p.copyAdvice())
+		return fmt.Errorf("%w: %s", err, p.registrationAdvice())
 	}
 	return nil
+}
+
+// relyOnRootNamespace takes the place of the registration for a token that is valid only in a namespace. If Vault does not show the catalog
+// there, only the attempt to mount the plugin can tell whether it is registered.
+func (r *run) relyOnRootNamespace(ctx context.Context, namespace string) error {
+	const advice = "ask an administrator of the root namespace to register it as docs/install.md says"
+	switch catalog, err := r.peek(ctx, r.Vault, catalogPath); {
+	case err != nil:
+		return err
+	case catalog == nil:
+		r.notef("In the namespace %s, setup cannot see Vault's catalog. If that lacks the plugin, %s.", namespace, advice)
+	case !hasPlugin(catalog):
+		return fmt.Errorf("the plugin is not registered, and a token of the namespace %s cannot register it: %s", namespace, advice)
+	default:
+		r.sayRegistered()
+	}
+	return nil
+}
+
+func (r *run) sayRegistered() {
+	r.sayf("already registered")
+	r.notef("Every Vault node needs the registered file, which setup cannot check.")
+}
+
+// hasPlugin reports whether Vault's catalog has any version of the plugin. Only its list "detailed" has the plugins with a version.
+func hasPlugin(catalog map[string]any) bool {
+	entries, _ := catalog["detailed"].([]any)
+	return slices.ContainsFunc(entries, func(entry any) bool {
+		fields, _ := entry.(map[string]any)
+		return fields["name"] == PluginName
+	})
 }
 
 // readPlugin returns the version and the checksum of the plugin in file, and its place in directory.
@@ -189,4 +236,13 @@ func (r *run) copyPlugin(ctx context.Context, p *plugin) error {
 
 func (p *plugin) copyAdvice() string {
 	return "copy it as root on every Vault node: install -m 0755 " + shell.Quote(p.file) + " " + shell.Quote(p.target)
+}
+
+// registrationAdvice returns what to do if Vault refuses to register the plugin.
+func (p *plugin) registrationAdvice() string {
+	const causes = "docs/install.md says what to do if plugin_directory is a symbolic link, or if Vault checks the owners of files"
+	if exists(p.target) {
+		return "this machine has the file, and the active node of Vault needs it too; " + causes
+	}
+	return causes + "; if Vault lacks the file, " + p.copyAdvice()
 }

@@ -6,6 +6,7 @@
 package setup
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -20,8 +21,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/output"
+	"vault-plugin-secrets-oracle-financials/agent/vaultauth"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
+	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 // Options holds what a run needs besides the answers.
@@ -34,7 +37,9 @@ type Options struct {
 	// Vault and Engine have the login of the person who runs the command.
 	Vault       *api.Client
 	Engine      *engine.Client
-	VaultCAFile string // the CA by which Vault is trusted, or empty
+	Pacer       *vaultauth.Pacer // makes the requests of Vault wait for a quota; Engine has its own
+	VaultCAFile string           // the CA by which Vault is trusted, or empty
+	Getenv      func(string) string
 
 	// TryAgent logs in to Vault as the agent, and asks each of the mounts what the daemon asks.
 	TryAgent func(ctx context.Context, login config.Vault, mounts ...string) error
@@ -43,9 +48,10 @@ type Options struct {
 
 	Person  byhand.Person // nil if nobody can be asked
 	Out     io.Writer
-	Width   int    // of Out, or 0 if lines are not wrapped
-	Program string // how the person starts the agent
-	Version string // the agent's
+	Width   int      // of Out, or 0 if lines are not wrapped
+	Program string   // how the person starts the agent
+	Flags   []string // the given flags that no other field holds, quoted for a shell
+	Version string   // the agent's
 }
 
 // A run holds what one run has been told and has found.
@@ -54,13 +60,15 @@ type run struct {
 	Answers
 
 	password     secret.Value
+	modules      []oracle.Module
 	caCert       string
 	smtpPassword secret.Value
 
 	kept    *config.Config // the configuration that exists, or nil
 	mounted *estate.Mount  // nil while the engine is not mounted
 	newPod  bool           // the run adds the pod's host to allowed_hosts, and nothing else uses it
-	stored  bool           // an integration already has the user
+	stored  bool           // an integration has the user
+	unmet   error          // why the stored user is not in order; it fails the run after the last step
 
 	rehearsal      bool
 	denied         []string // the capabilities that the person's token lacks
@@ -70,35 +78,42 @@ type run struct {
 // Run checks what it can, asks for the missing answers, and then carries out the steps.
 func Run(ctx context.Context, options Options, answers Answers) error {
 	r := &run{Options: options, Answers: answers, rehearsal: true}
-	if r.ConfigFile == "" {
-		r.ConfigFile = "agent" + mountSuffix(r.Mount) + ".yaml"
-	}
+	r.ConfigFile = cmp.Or(r.ConfigFile, r.defaultConfigFile())
 
 	var plan strings.Builder
-	if err := r.prepare(ctx, &plan); err != nil {
-		return fmt.Errorf("nothing was changed: %w", explain(ctx, err))
+	switch err := r.prepare(ctx, &plan); {
+	case engine.IsKind(err, engine.TooOld): // every command says that in one sentence
+		return fmt.Errorf("nothing was changed: %w", err)
+	case err != nil:
+		return errors.Join(fmt.Errorf("nothing was changed: %w", explain(ctx, err)), r.howToContinue())
 	}
 	if r.DryRun {
 		fmt.Fprintln(r.Out, plan.String()+"Nothing was changed, and neither Oracle nor the mail server was asked.")
-		return nil
+		return r.unmet
 	}
 
 	r.rehearsal = false
 	if err := r.takeSteps(ctx, r.Out); err != nil {
-		return errors.Join(explain(ctx, err), errContinue)
+		return errors.Join(explain(ctx, err), errors.New("what the lines above show is kept"), r.howToContinue())
 	}
 
-	if r.kept != nil {
-		fmt.Fprintln(r.Out, "An agent that already runs with this configuration needs no restart.")
-	}
+	r.sayWhatIsNext()
+	return r.unmet
+}
+
+// sayWhatIsNext writes the last lines of a run that has taken every step.
+func (r *run) sayWhatIsNext() {
 	if folder, err := filepath.Abs(filepath.Dir(r.Program)); err == nil && filepath.Base(r.Program) != r.Program {
 		fmt.Fprintf(r.Out, "The commands in mails need the agent on your PATH: export PATH=%s:\"$PATH\"\n", shell.Quote(folder))
 	}
-	fmt.Fprintf(r.Out, "Start watching: %s run --config %s\n", shell.Quote(r.Program), shell.Quote(r.ConfigFile))
-	return nil
-}
 
-var errContinue = errors.New("what the lines above show is kept: run setup again to continue")
+	// A configuration that existed probably has its agent or service, and a second one would send every mail twice.
+	if r.kept != nil {
+		fmt.Fprintf(r.Out, "An agent that watches %s finds new users by itself. If none runs yet, docs/setup.md says how to start one.\n", r.Mount)
+		return
+	}
+	fmt.Fprintf(r.Out, "Start watching: %s run --config %s\n", shell.Quote(r.Program), shell.Quote(r.ConfigFile))
+}
 
 // prepare does everything that changes nothing. The secrets are asked for last, when no other obstacle is known.
 func (r *run) prepare(ctx context.Context, plan io.Writer) error {
@@ -112,7 +127,8 @@ func (r *run) prepare(ctx context.Context, plan io.Writer) error {
 	// A missing capability comes first, because it may be the cause of the error.
 	err := r.takeSteps(ctx, plan)
 	if len(r.denied) > 0 {
-		return fmt.Errorf("your Vault token lacks %s: use a token with the capabilities that docs/setup.md lists", strings.Join(r.denied, "; "))
+		return fmt.Errorf("your Vault token lacks %s: ask Vault's administrator for the policy that `%s policy setup --mount %s` prints",
+			strings.Join(r.denied, "; "), shell.Quote(r.Program), shell.Quote(r.Mount))
 	}
 	if err != nil {
 		return err
@@ -124,7 +140,8 @@ func (r *run) prepare(ctx context.Context, plan io.Writer) error {
 	return r.askMail(ctx)
 }
 
-// takeSteps takes the steps until one fails, and writes a line for each.
+// takeSteps takes the steps until one fails, and writes a line for each. Once the token lacks a capability, the rehearsal goes on whatever
+// fails, to find the others that it lacks.
 func (r *run) takeSteps(ctx context.Context, out io.Writer) error {
 	const indent = "          "
 	for _, step := range []struct {
@@ -148,7 +165,7 @@ func (r *run) takeSteps(ctx context.Context, out io.Writer) error {
 		for _, note := range r.notes {
 			fmt.Fprintln(out, output.Paragraph(note, indent, r.Width))
 		}
-		if err != nil {
+		if err != nil && len(r.denied) == 0 {
 			return err
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 // The tests with a real Vault are in test/e2e/guides.
@@ -38,17 +39,45 @@ func TestAllowedHosts(t *testing.T) {
 
 func TestNameOfIntegration(t *testing.T) {
 	t.Parallel()
-	stored := []estate.Status{{Name: "ABCD-int_gl"}}
-	for _, c := range []struct{ given, user, want string }{
-		{"", "API_USER", "abcd-api_user"},
-		{"", "Jörg.M@example.com", "abcd-jorg.m-example.com"},
-		{"", "INT_GL", "abcd.fa.em2.oraclecloud.com-int_gl"},
-		{"gl-prod", "INT_GL", "gl-prod"},
-		{"abcd-int_gl", "API_USER", ""},
+	stored := []estate.Status{{Name: "ABCD-ap"}, {Name: "abcd-ap-2"}}
+	for _, c := range []struct {
+		given   string
+		modules []oracle.Module
+		want    string
+	}{
+		{"", []oracle.Module{oracle.GeneralLedger, oracle.Payables}, "abcd-gl"},
+		{"", []oracle.Module{oracle.Payables}, "abcd-ap-3"},
+		{"", nil, "abcd"},
+		{"gl-prod", nil, "gl-prod"},
+		{"abcd-ap", nil, ""},
 	} {
-		got, err := chooseName(c.given, c.user, "https://abcd.fa.em2.oraclecloud.com", stored)
+		got, err := chooseName(c.given, "https://abcd.fa.em2.oraclecloud.com", c.modules, stored)
 		if got != c.want || (err != nil) != (c.want == "") {
-			t.Errorf("for %q and %s, got %q and %v, want %q", c.given, c.user, got, err, c.want)
+			t.Errorf("for %q and %s, got %q and %v, want %q", c.given, c.modules, got, err, c.want)
+		}
+	}
+}
+
+func TestVariablesThatTheAgentNeeds(t *testing.T) {
+	t.Parallel()
+	const usual = "VAULT_ADDR VAULT_TOKEN VAULT_CACERT VAULT_FORMAT HOME "
+	written := config.Vault{Address: "https://vault.example.com", CACert: "/ca.pem"}
+	for _, c := range []struct {
+		vault     config.Vault
+		set, want string
+	}{
+		{written, usual, ""},
+		{written, usual + "VAULT_TLS_SERVER_NAME VAULT_CAPATH https_proxy", "VAULT_TLS_SERVER_NAME https_proxy"},
+		{config.Vault{Address: written.Address}, "VAULT_ADDR VAULT_CAPATH SSL_CERT_FILE", "VAULT_CAPATH SSL_CERT_FILE"},
+		{config.Vault{}, usual + "VAULT_NAMESPACE", "VAULT_ADDR VAULT_NAMESPACE VAULT_CACERT"},
+		{written, "BAO_ADDR BAO_TOKEN", ""},
+		{written, "BAO_ADDR BAO_SKIP_VERIFY", "BAO_ADDR BAO_SKIP_VERIFY"},
+	} {
+		getenv := func(name string) string {
+			return map[bool]string{true: "set"}[slices.Contains(strings.Fields(c.set), name)]
+		}
+		if got := strings.Join(neededVariables(c.vault, getenv), " "); got != c.want {
+			t.Errorf("with %s, got %q, want %q", c.set, got, c.want)
 		}
 	}
 }

@@ -4,9 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/byhand"
@@ -14,23 +14,20 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/importer"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
-	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/internal/input"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 // askUser completes and checks the answers that identify the Oracle user.
 func (r *run) askUser(ctx context.Context) (err error) {
-	r.Pod, err = r.ask(ctx, "--pod", r.Pod, "Pod, such as abcd.fa.us2.oraclecloud.com:", func(text string) (string, error) {
-		address, _ := oracle.CutPodPath(text)
-		return oracle.ParseServerURL(address)
-	})
+	r.Pod, err = r.ask(ctx, "--pod", r.Pod, "Pod, such as abcd.fa.us2.oraclecloud.com:", parsePod)
 	if err != nil {
 		return err
 	}
 
 	r.User, err = r.ask(ctx, "--user", r.User, "Oracle user:", func(text string) (string, error) {
-		if text == "" {
-			return "", errors.New("must be the user's name in Fusion")
+		if text == "" || utf8.RuneCountInString(text) > account.MaxUsernameLength {
+			return "", fmt.Errorf("must be the user's name in Fusion, with at most %d characters", account.MaxUsernameLength)
 		}
 		return importer.ParseUsername(text)
 	})
@@ -38,8 +35,11 @@ func (r *run) askUser(ctx context.Context) (err error) {
 		return err
 	}
 
-	if _, err := oracle.ParseModules(r.Modules); err != nil && len(r.Modules) > 0 {
-		return fmt.Errorf("--modules: %w", err)
+	r.modules = []oracle.Module{oracle.GeneralLedger}
+	if len(r.Modules) > 0 {
+		if r.modules, err = oracle.ParseModules(r.Modules); err != nil {
+			return fmt.Errorf("--modules: %w", err)
+		}
 	}
 	if r.CACertFile == "" {
 		return nil
@@ -48,30 +48,31 @@ func (r *run) askUser(ctx context.Context) (err error) {
 	if r.caCert, err = readFile("--ca-cert", r.CACertFile); err != nil {
 		return err
 	}
-	if read, all := oracle.CountCACert(r.caCert); read == 0 || read < all {
-		return errors.New("--ca-cert must name a file of valid PEM certificates, which begin with -----BEGIN CERTIFICATE-----")
-	}
-	return nil
+	return checkCACert(r.caCert)
 }
 
-// chooseName returns the name for a new integration: the given one, or one after the pod and the user. That has the pod's whole address
-// if its first label does not tell it from another pod.
-func chooseName(given, user, pod string, statuses []estate.Status) (string, error) {
-	names := []string{given}
-	if given == "" {
-		label, _, _ := strings.Cut(hostOf(pod), ".")
-		names = []string{importer.Slug(label + "-" + user), importer.Slug(oracle.Host(pod) + "-" + user)}
+// parsePod returns a pod's base URL, given its host or the URL of one of its pages or services.
+func parsePod(text string) (string, error) {
+	if err := oracle.CheckNotSignIn(text); err != nil {
+		return "", err
 	}
+	address, _ := oracle.CutPodPath(text)
+	return oracle.ParseServerURL(address)
+}
 
-	for _, name := range names {
-		if !engine.ValidName(name) {
-			return "", errors.New(`--name must consist of letters, digits, "_", "-" and "."`)
-		}
-		if !slices.ContainsFunc(statuses, func(s estate.Status) bool { return strings.EqualFold(s.Name, name) }) {
-			return name, nil
-		}
+// checkCACert refuses the certificates that the engine would refuse, or trust only in part.
+func checkCACert(text string) error {
+	if len(strings.TrimSpace(text)) > oracle.MaxCACert {
+		return fmt.Errorf("--ca-cert must have at most %d KiB: give only the pod's CA, because the engine already trusts the system's bundle",
+			oracle.MaxCACert>>10)
 	}
-	return "", fmt.Errorf("the integration %s exists, and has another user or pod: choose another name with --name", names[0])
+	if read, all := oracle.CountCACert(text); read == 0 || read < all {
+		return errors.New("--ca-cert must name a file of valid PEM certificates, which begin with -----BEGIN CERTIFICATE-----")
+	}
+	if _, err := oracle.ParseCACert(text); err != nil {
+		return fmt.Errorf("--ca-cert: %w", err)
+	}
+	return nil
 }
 
 // askPassword asks for the password of a new user, and for its date.
@@ -83,17 +84,20 @@ func (r *run) askPassword(ctx context.Context) (err error) {
 	if r.Person != nil && r.PasswordFile == "" && r.newPod && !oracle.HostAllowed([]string{oracle.DefaultHostPattern}, r.Pod) {
 		r.Person.Say("The password will be sent to " + hostOf(r.Pod) + ", which is not below oraclecloud.com. If that is not your pod, press Ctrl-C.")
 	}
-	if r.password, err = r.askSecret(ctx, "--password-file", r.PasswordFile, "Password of "+r.User+":"); err != nil {
+	if r.password, err = r.askSecret(ctx, "--password-file", r.PasswordFile, "Password of "+r.User+":", input.MaxSecret); err != nil {
 		return err
 	}
 	r.PasswordSetTime, err = r.ask(ctx, "--password-set-time", r.PasswordSetTime, "Day on which it was set (YYYY-MM-DD, or Enter if unknown):", parseSetTime)
 	return err
 }
 
-// parseSetTime returns the value for password_set_time, or "" if the day is unknown.
+// unknownDay is the answer of somebody who does not know when the password was set.
+const unknownDay = "unknown"
+
+// parseSetTime returns the value for password_set_time, or unknownDay. It is idempotent.
 func parseSetTime(text string) (string, error) {
-	if text == "" || strings.EqualFold(text, "unknown") {
-		return "", nil
+	if text == "" || strings.EqualFold(text, unknownDay) {
+		return unknownDay, nil
 	}
 
 	set, ok := byhand.ParseDate(text, clock.Now())
@@ -112,15 +116,19 @@ func (r *run) storeUser(ctx context.Context) error {
 
 	status, stored := importer.ByAccount(statuses)[account.IDOf(r.User, r.Pod)]
 	r.stored = stored
-	if stored {
-		r.sayf("%s is already stored as %s, and was not changed or tried, state %s", r.User, status.Name, status.State)
-		if status.Severity != account.SeverityOK {
-			r.notef("%s For the next step, run `%s`.", status.Message, estate.AgentCommandLine("status", r.Mount, status.Name))
-		}
+	twin, err := r.findInOtherMounts(ctx)
+	switch {
+	case err != nil:
+		return err
+	case stored:
+		r.keepUser(status, twin)
 		return nil
+	case twin != nil:
+		return fmt.Errorf("%s is already stored as %s, and two mounts could lock the account, because they do not count each other's failed logins: "+
+			"use another Oracle user for this mount, or delete that integration first", r.User, pathOf(*twin))
 	}
 
-	name, err := chooseName(r.Name, r.User, r.Pod, statuses)
+	name, err := chooseName(r.Name, r.Pod, r.modules, statuses)
 	if err != nil {
 		return err
 	}
@@ -133,18 +141,39 @@ func (r *run) storeUser(ctx context.Context) error {
 	return r.writeIntegration(ctx, name)
 }
 
+// keepUser describes a user that is stored already, and records why the run must fail if the user is not in order. The twin is the user's
+// integration in another mount, or nil.
+func (r *run) keepUser(status estate.Status, twin *estate.Status) {
+	r.sayf("%s is already stored as %s, and was not changed or tried, state %s", r.User, status.Name, status.State)
+	show := estate.AgentCommandLine("status", r.Mount, status.Name)
+	if status.Severity != account.SeverityOK {
+		r.notef("%s For the next step, run `%s`.", status.Message, show)
+	}
+
+	isStandby := status.Standby != nil && account.IDOf(status.Standby.Username, r.Pod) == account.IDOf(r.User, r.Pod)
+	switch {
+	case status.CannotLogIn(), isStandby && status.Standby.CannotLogIn():
+		r.unmet = fmt.Errorf("%s is stored but cannot log in, and setup never changes a stored password: for the repair, run `%s`", status.Name, show)
+	case twin != nil:
+		r.unmet = fmt.Errorf("%s is also stored as %s, and two mounts could lock the account, because they do not count each other's failed logins: "+
+			"delete the integration that no application reads", r.User, pathOf(*twin))
+	}
+}
+
 // writeIntegration creates the integration as an import does. With cas=0 and auto_rotate=false, the engine replaces no integration, tries
 // no password that Oracle has rejected, and does not rotate a password of which the applications still have their own copy.
 func (r *run) writeIntegration(ctx context.Context, name string) (err error) {
 	fields := engine.Fields{
-		"cas":               0,
-		"auto_rotate":       false,
-		"retry_refused":     r.RetryRefused,
-		"server_url":        r.Pod,
-		"username":          r.User,
-		"password":          r.password,
-		"password_set_time": r.PasswordSetTime,
-		"ca_cert":           r.caCert,
+		"cas":           0,
+		"auto_rotate":   false,
+		"retry_refused": r.RetryRefused,
+		"server_url":    r.Pod,
+		"username":      r.User,
+		"password":      r.password,
+		"ca_cert":       r.caCert,
+	}
+	if r.PasswordSetTime != unknownDay {
+		fields["password_set_time"] = r.PasswordSetTime
 	}
 	if len(r.Modules) > 0 {
 		fields["modules"] = r.Modules
@@ -155,20 +184,24 @@ func (r *run) writeIntegration(ctx context.Context, name string) (err error) {
 		Expiry *time.Time `json:"password_expiry_time"`
 	}
 	if r.notes, err = r.Engine.Write(ctx, r.Mount, "integrations/"+name, fields, &written); err != nil {
-		advised := errors.New(inFlags.Replace(err.Error()))
-		if r.newPod {
-			return errors.Join(advised, r.doubtPod(ctx, engine.FaultOf(err).Code))
+		fault := engine.FaultOf(err)
+		if fault.Kind == engine.Refused {
+			err = fmt.Errorf("%w\n%s", err, userFlags)
 		}
-		return advised
+		if r.newPod {
+			return errors.Join(err, r.doubtPod(ctx, fault.Code))
+		}
+		return err
 	}
 
+	r.stored = true
 	r.sayf("%s works, stored as %s", r.User, name)
 	if written.State != account.StateOK {
 		r.sayf("state %s", written.State)
 		r.notef("For the cause, run `%s`.", estate.AgentCommandLine("status", r.Mount, name))
 	}
 	switch {
-	case written.Expiry != nil && r.PasswordSetTime == "":
+	case written.Expiry != nil && r.PasswordSetTime == unknownDay:
 		r.sayf("expires %s or earlier", written.Expiry.UTC().Format(time.DateOnly))
 	case written.Expiry != nil:
 		r.sayf("expires %s", written.Expiry.UTC().Format(time.DateOnly))
@@ -176,15 +209,6 @@ func (r *run) writeIntegration(ctx context.Context, name string) (err error) {
 	return nil
 }
 
-// inFlags makes the engine's advice for a write fit this command.
-var inFlags = strings.NewReplacer(
-	" "+usererror.SkipLoginHint, "",
-	"add ca_cert=@FILE", "add --ca-cert FILE",
-	"server_url=", "server_url=", // in a command to copy
-	"server_url", "--pod",
-	"repeat the write with verify_connection", "store it with vault write and verify_connection",
-	"store it with verify_connection", "store it with vault write and verify_connection",
-	"as in modules=", "as in --modules ",
-	"send modules=GL probes=", "store it with vault write and modules=GL probes=",
-	"retry_refused=true (for the agent's import, add --retry-refused)", "--retry-refused",
-)
+// userFlags follows the engine's refusal of a user, which names the fields of a write.
+const userFlags = "in setup, server_url is --pod, ca_cert is --ca-cert, modules is --modules, and retry_refused is --retry-refused; " +
+	"other fields need vault write"

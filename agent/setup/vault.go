@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 
@@ -19,14 +20,18 @@ func (r *run) may(ctx context.Context, vault *api.Client, path string, needed ..
 		return true
 	}
 
-	granted, err := vault.Sys().CapabilitiesSelfWithContext(ctx, path)
+	var granted []string
+	err := r.Pacer.Do(ctx, func() (err error) {
+		granted, err = vault.Sys().CapabilitiesSelfWithContext(ctx, path)
+		return err
+	})
 	if err != nil || slices.Contains(granted, "root") {
 		return true
 	}
 
 	lacking := slices.DeleteFunc(slices.Clone(needed), func(capability string) bool { return slices.Contains(granted, capability) })
-	if len(lacking) > 0 {
-		r.denied = append(r.denied, strings.Join(lacking, " and ")+" on "+path)
+	if text := strings.Join(lacking, " and ") + " on " + path; len(lacking) > 0 && !slices.Contains(r.denied, text) {
+		r.denied = append(r.denied, text)
 	}
 	return len(lacking) == 0
 }
@@ -38,11 +43,34 @@ func (r *run) read(ctx context.Context, vault *api.Client, path string) (map[str
 		return nil, nil
 	}
 
-	found, err := vault.Logical().ReadWithContext(ctx, path)
-	if err != nil || found == nil {
-		return nil, vaultError("read "+path, err)
+	data, err := r.send(ctx, vault, path, nil)
+	return data, vaultError("read "+path, err)
+}
+
+// send writes fields to a path of Vault's own API, or reads the path if fields is nil. It returns the data of the response, if there is any.
+func (r *run) send(ctx context.Context, vault *api.Client, path string, fields map[string]any) (map[string]any, error) {
+	var response *api.Secret
+	err := r.Pacer.Do(ctx, func() (err error) {
+		if fields == nil {
+			response, err = vault.Logical().ReadWithContext(ctx, path)
+		} else {
+			response, err = vault.Logical().WriteWithContext(ctx, path, fields)
+		}
+		return err
+	})
+	if err != nil || response == nil {
+		return nil, err
 	}
-	return found.Data, nil
+	return response.Data, nil
+}
+
+// peek is like read for a path that setup can do without. It records nothing if Vault refuses the request.
+func (r *run) peek(ctx context.Context, vault *api.Client, path string) (map[string]any, error) {
+	data, err := r.send(ctx, vault, path, nil)
+	if response, ok := errors.AsType[*api.ResponseError](err); ok && response.StatusCode < http.StatusTooManyRequests {
+		return nil, nil
+	}
+	return data, vaultError("read "+path, err)
 }
 
 // A creation is a write to Vault's own API, with the clauses for the rehearsal and for the real step.
@@ -56,7 +84,7 @@ type creation struct {
 func (r *run) create(ctx context.Context, vault *api.Client, c creation) error {
 	r.may(ctx, vault, c.path, c.capabilities...)
 	return r.change(c.planned, c.done, func() error {
-		_, err := vault.Logical().WriteWithContext(ctx, c.path, c.fields)
+		_, err := r.send(ctx, vault, c.path, c.fields)
 		return vaultError("write "+c.path, err)
 	})
 }

@@ -10,6 +10,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/agent/setup"
 	"vault-plugin-secrets-oracle-financials/deploy/policies"
 )
 
@@ -17,6 +18,7 @@ const policyHelp = `Prints a shipped Vault policy for the configured mounts. The
 
   agent                   the default: reads states, and starts the checks and rotations that are
                           due. It covers the configuration's proxies too.
+  setup                   runs the command setup without a root token
   administrator           decides where credentials go: hosts, directories and signers
   operator                writes, checks and rotates integrations
   auditor                 reads settings, states and the audit record
@@ -74,6 +76,8 @@ func policyText(policy policies.Policy, args []string, c config.Config) (string,
 		return policy.ForIntegration(c.Mounts[0], args[0]), nil
 	case len(args) > 0:
 		return "", fmt.Errorf("the policy %s covers whole mounts, and takes no name: choose the mounts with --mount", policy)
+	case policy == policies.Setup:
+		return setup.Policy(c.Mounts...), nil
 	}
 
 	text := policy.ForMounts(c.Mounts...)

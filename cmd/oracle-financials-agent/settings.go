@@ -157,6 +157,8 @@ type connection struct {
 	log     hclog.Logger // the session's logger
 	engine  *engine.Client
 	format  output.Format
+
+	onQuotaPause func() // tells the person, once, that a quota slows the command down
 }
 
 // connect loads the configuration and logs in to Vault. The returned context ends after limit, or after --timeout if that is
@@ -207,6 +209,8 @@ func (s *settings) connect(ctx context.Context, limit time.Duration) (*connectio
 		log:      log,
 		engine:   engine.New(session).SetQuotaWait(limit, onPause),
 		format:   format,
+
+		onQuotaPause: onPause,
 	}, bounded, leave, nil
 }
 

@@ -20,6 +20,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/setup"
 	"vault-plugin-secrets-oracle-financials/agent/vaultauth"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
 // setupTime is the default time limit of setup, which mostly waits for a person.
@@ -30,18 +31,19 @@ the plugin, allows the pod, and stores the user after one login to Oracle. It th
 agent's Vault policy and AppRole, sends a test mail, and writes agent.yaml. The agent's secrets and
 state go into the folder agent.d. The last line is the command that starts the agent.
 
-Set VAULT_ADDR and log in to Vault first. docs/setup.md lists the capabilities for a token other
-than root. On a terminal, setup asks for what the flags leave open.
+Set VAULT_ADDR and log in to Vault first. For a token other than root, the command policy setup
+prints the Vault policy that it needs. On a terminal, setup asks for what the flags leave open.
 
-It overwrites nothing, and adds only what is missing. So run it again after a failure, or to add
-another user or pod. A stored user keeps its password and date; docs/runbook/expiry.md says how to
-change them.
+It overwrites nothing, and adds only what is missing. So run it again to add another user or pod.
+After a failure, it prints the command that continues. A stored user keeps its password and date;
+docs/runbook/expiry.md says how to change them.
 
 For a test environment, add --mount with a new path: the role, the files and the port then differ
-too. Store each user of a pod in only one mount, because mounts do not count each other's failed
-logins. --config names another file to write.
+too. setup refuses a user that it can see in another mount, because mounts do not count each other's
+failed logins. --config names another file to write.
 
-The exit code is 0 if every step is done, and 3 if one is not.`
+The exit code is 0 if every step is done, and 3 if one is not. It is also 3 if the user is stored
+already and cannot log in.`
 
 func setupCommand(s *settings) *cobra.Command {
 	var answers setup.Answers
@@ -64,7 +66,7 @@ func setupCommand(s *settings) *cobra.Command {
 	flags.StringVar(&answers.User, "user", "", "`NAME` of the integration user in Fusion")
 	flags.StringVar(&answers.PasswordFile, "password-file", "", "`FILE` with the user's password, which may be /dev/stdin")
 	flags.StringVar(&answers.PasswordSetTime, "password-set-time", "", "`DAY` on which the password was set: YYYY-MM-DD, today or unknown")
-	flags.StringVar(&answers.Name, "name", "", "`NAME` of the integration in Vault (default: pod and user, such as abcd-api_user)")
+	flags.StringVar(&answers.Name, "name", "", "`NAME` of the integration in Vault (default: pod and module, such as abcd-gl)")
 	flags.StringSliceVar(&answers.Modules, "modules", nil, "`MODULES` that the user may read, out of GL, AP, AR, FA, CM and PA (default GL)")
 	flags.StringVar(&answers.CACertFile, "ca-cert", "", "`FILE` with the pod's CA, if that is a private one; Vault's CA is in VAULT_CACERT")
 	flags.BoolVar(&answers.RetryRefused, "retry-refused", false, "try a password once more that Oracle has rejected in an earlier run of setup")
@@ -114,12 +116,15 @@ func (s *settings) setup(ctx context.Context, answers setup.Answers, pluginFile 
 		DryRun:       s.dryRun,
 		Vault:        vault,
 		Engine:       c.engine,
+		Pacer:        vaultauth.NewPacer(setupTime, c.onQuotaPause),
 		VaultCAFile:  c.session.CAFile(),
-		TryAgent:     s.tryAgent,
+		Getenv:       s.proc.environ,
+		TryAgent:     c.tryAgent,
 		SendTestMail: s.sendTestMail,
 		Out:          s.proc.out,
 		Width:        width,
 		Program:      os.Args[0],
+		Flags:        s.givenFlags("address", "namespace", "timeout", "plugin"),
 		Version:      buildVersion().Version,
 	}
 	if term.IsTerminal(int(s.proc.in.Fd())) {
@@ -128,20 +133,31 @@ func (s *settings) setup(ctx context.Context, answers setup.Answers, pluginFile 
 	return setup.Run(ctx, options, answers)
 }
 
+// givenFlags returns those of the named flags that the command line has, with their values, quoted for a shell.
+func (s *settings) givenFlags(names ...string) (words []string) {
+	for _, name := range names {
+		if flag := s.flags.Lookup(name); flag.Changed {
+			words = append(words, "--"+name, shell.Quote(flag.Value.String()))
+		}
+	}
+	return words
+}
+
 // tryAgent logs in as the daemon would, and sends each mount the daemon's two requests. The sweep is a dry run.
-func (s *settings) tryAgent(ctx context.Context, login config.Vault, mounts ...string) error {
-	session, err := vaultauth.NewWithTransport(login, hclog.NewNullLogger(), s.proc.wrap)
+func (c *connection) tryAgent(ctx context.Context, login config.Vault, mounts ...string) error {
+	session, err := vaultauth.NewWithTransport(login, hclog.NewNullLogger(), c.proc.wrap)
 	if err != nil {
 		return err
 	}
 
 	session.PersistRefusedLoginsIn(cacheDir())
+	session.SetQuotaWait(setupTime, c.onQuotaPause)
 	if err := session.Login(ctx); err != nil {
 		return err
 	}
 	defer session.RevokeToken(ctx)
 
-	client := engine.New(session)
+	client := engine.New(session).SetQuotaWait(setupTime, c.onQuotaPause)
 	for _, mount := range mounts {
 		if _, err := client.ReadStatusReport(ctx, mount, "", ""); err != nil {
 			return err

@@ -10,6 +10,7 @@ import (
 const (
 	shippedMount       = "oracle-financials"
 	shippedIntegration = "gl-prod"
+	shippedRole        = "oracle-financials-agent"
 )
 
 //go:embed *.hcl
@@ -23,6 +24,7 @@ const (
 	Agent  Policy = "agent"
 	Proxy  Policy = "proxy"
 	Import Policy = "import"
+	Setup  Policy = "setup"
 )
 
 // All returns the shipped policies in alphabetical order.
@@ -61,6 +63,12 @@ func ImportFrom(mount, folder string) string {
 		folder += "/"
 	}
 	return strings.NewReplacer(`"secret/`, `"`+escape(mount)+"/", `oracle/*"`, escape(folder)+`*"`).Replace(Import.text())
+}
+
+// SetupOf returns the text of the policy Setup for a mount, whose agent has a Vault policy and an AppRole of the name role.
+func SetupOf(mount, role string) string {
+	names := strings.NewReplacer(`"`+shippedMount+"/", `"`+escape(mount)+"/", "/"+shippedMount+`"`, "/"+escape(mount)+`"`, "/"+shippedRole, "/"+escape(role))
+	return names.Replace(Setup.text())
 }
 
 func (p Policy) text() string {

@@ -21,6 +21,10 @@ func paths(text string) (all []string) {
 func TestEveryPathIsAdapted(t *testing.T) {
 	t.Parallel()
 	for _, policy := range policies.All() {
+		if policy == policies.Setup {
+			continue // it also has paths of Vault itself
+		}
+
 		shipped, err := os.ReadFile(string(policy) + ".hcl")
 		if err != nil {
 			t.Fatal(err)
@@ -38,6 +42,22 @@ func TestEveryPathIsAdapted(t *testing.T) {
 			if !strings.HasPrefix(path, "team/erp/") || strings.Contains(path, "oracle") || strings.HasSuffix(path, "/ap") != policy.NeedsIntegration() {
 				t.Errorf("%s has the path %s", policy, path)
 			}
+		}
+	}
+}
+
+func TestSetupPolicyNamesOnlyItsMountAndRole(t *testing.T) {
+	t.Parallel()
+	got := paths(policies.SetupOf("team/erp", "erp-agent"))
+
+	for _, want := range []string{"sys/mounts/team/erp", "sys/policies/acl/erp-agent", "auth/approle/role/erp-agent/secret-id", "team/erp/config"} {
+		if !slices.Contains(got, want) {
+			t.Errorf("got the paths %q, want %s among them", got, want)
+		}
+	}
+	for _, path := range got {
+		if strings.Contains(path, "oracle") && path != "sys/plugins/catalog/secret/vault-plugin-secrets-oracle-financials" {
+			t.Errorf("the path %s still has a shipped name", path)
 		}
 	}
 }

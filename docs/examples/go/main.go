@@ -5,7 +5,7 @@
 //   - Use one client for all requests. For tokens, set Path to oracle-financials/token/gl-prod.
 //   - Close a client when you discard it, or it may keep reading Vault to report a failed login.
 //   - The client does not renew the Vault token. Use Vault's LifetimeWatcher, or Vault Proxy.
-//   - It does not use the integration's ca_cert. For a private CA, set SSL_CERT_FILE on Linux, or set Base to an http.Transport with your
+//   - It does not use the integration's ca_cert. For a private CA, set SSL_CERT_FILE, or set Base to an http.Transport with your
 //     RootCAs and Proxy: http.ProxyFromEnvironment.
 package main
 

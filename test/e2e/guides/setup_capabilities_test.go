@@ -4,11 +4,11 @@ package guides_test
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"sync"
@@ -18,10 +18,11 @@ import (
 	"vault-plugin-secrets-oracle-financials/test/vaultdev"
 )
 
-// setupPolicy returns the policy that the setup page gives for a token other than root.
-func setupPolicy(t *testing.T) string {
-	t.Helper()
-	return blocksUnder(t, filepath.Join(root, setupPage), "Without a root token")[0].text
+// setupPolicy returns the policy that the setup page writes for a token other than root.
+func setupPolicy(u *setupUser) string {
+	u.t.Helper()
+	u.follow(section(u.t, readSteps(u.t, setupPage, installer), "Without a root token"))
+	return u.run(installer, "vault policy read oracle-financials-setup")
 }
 
 // grant makes policy the text of the role "setup".
@@ -32,13 +33,13 @@ func (u *setupUser) grant(policy string) {
 func TestSetupNamesEachMissingCapability(t *testing.T) {
 	t.Parallel()
 	u := newSetupUser(t, vaultdev.StartDev)
-	policy := setupPolicy(t)
+	policy := setupPolicy(u)
 
 	// An empty mount has no entries to read.
-	needed, _, _ := strings.Cut(policy, `, "read"] }`+"\n"+`path "oracle-financials/moves`)
+	needed, _, _ := strings.Cut(policy, `, "read"]`+"\n}\n\n"+`path "oracle-financials/moves`)
 	capabilities := regexp.MustCompile(`"(read|create|update|sudo)"`).FindAllStringIndex(needed, -1)
 	if len(capabilities) < 19 {
-		t.Fatalf("the page lists %d capabilities, want at least 19", len(capabilities))
+		t.Fatalf("the policy lists %d capabilities, want at least 19", len(capabilities))
 	}
 
 	u.grant(policy)
@@ -50,11 +51,31 @@ func TestSetupNamesEachMissingCapability(t *testing.T) {
 	})
 }
 
+// A token that gets exactly what the first refusal names can finish, whether the mount exists or not.
+func TestSetupNamesAllMissingCapabilitiesAtOnce(t *testing.T) {
+	t.Parallel()
+	u := newSetupUser(t, vaultdev.StartDev)
+	lacking := regexp.MustCompile(`(?:lacks|;) ([a-z ]+) on ([^;:]+)`)
+
+	for _, flags := range []string{"", "--mount erp-test --user INT_AP", "--user INT_AR --name ar"} {
+		u.grant("# nothing")
+		refusal, _ := u.shell(t.Context(), "setup", u.command+flags).CombinedOutput()
+		u.wantIn(string(refusal), "policy setup --mount ")
+
+		var policy strings.Builder
+		for _, found := range lacking.FindAllStringSubmatch(string(refusal), -1) {
+			fmt.Fprintf(&policy, "path %q { capabilities = [\"%s\"] }\n", found[2], strings.ReplaceAll(found[1], " and ", `", "`))
+		}
+		u.grant(policy.String())
+		u.run("setup", u.command+flags)
+	}
+}
+
 func TestSetupNeedsLessForExistingMount(t *testing.T) {
 	t.Parallel()
 	u := newSetupUser(t, vaultdev.StartDev)
 	u.install()
-	_, withoutPlugins, _ := strings.Cut(setupPolicy(t), "\n\n")
+	_, withoutPlugins, _ := strings.Cut(setupPolicy(u), "# Only if the agent has no login yet.")
 	u.grant(withoutPlugins)
 	u.run("setup", u.command)
 
@@ -69,7 +90,7 @@ func TestSetupNeedsLessForExistingMount(t *testing.T) {
 func TestSetupContinuesAfterEachLostReply(t *testing.T) {
 	t.Parallel()
 	u := newSetupUser(t, vaultdev.StartDev)
-	u.grant(setupPolicy(t))
+	setupPolicy(u)
 	target, err := url.Parse(u.vault.Address())
 	e2etest.MustDo(t, err)
 
@@ -113,9 +134,9 @@ func TestSetupContinuesAfterEachLostReply(t *testing.T) {
 		break
 	}
 
-	u.wantIn(u.run(anonymous, "oracle-financials-agent status --config agent.yaml"), "localhost-api_user")
+	u.wantIn(u.run(anonymous, "oracle-financials-agent status --config agent.yaml"), "localhost-gl")
 	for path, n := range writes {
-		if n > 1 && !regexp.MustCompile(`/(secret-id|login|sweep)$`).MatchString(path) {
+		if n > 1 && !regexp.MustCompile(`/(secret-id|lookup|login|sweep)$`).MatchString(path) {
 			t.Errorf("%s was written %d times, want once", path, n)
 		}
 	}

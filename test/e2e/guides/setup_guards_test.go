@@ -76,36 +76,45 @@ func TestSetupChecksBeforeItChanges(t *testing.T) {
 	u.write("empty.txt", "\n")
 	u.write("spaced.txt", u.password+" \n")
 	u.write("latin.txt", "Z\xfcrich-12345")
+	u.write("long.txt", strings.Repeat("Long-1", 84))
+	u.write("bundle.pem", strings.Repeat(string(u.oracle.CACertPEM()), 300))
+	u.write("key.pem", string(u.oracle.CACertPEM())+"-----BEGIN PRIVATE KEY-----\n")
 	u.write("other.yaml", "vault: {address: 'https://other.invalid'}\n")
 	u.write("test.yaml", "mounts: [erp-test]\n")
 
 	u.wantNoChange(func() {
 		for flags, cause := range map[string]string{
-			"--pod ''":                          "--pod is missing",
-			"--pod http://localhost":            "--pod must",
-			"--pod https://localhost/sign-in":   "--pod must",
-			"--user a:b":                        "--user must",
-			"--name ../creds":                   "--name must",
-			"--modules GL,HR":                   "--modules",
-			"--ca-cert password.txt":            "--ca-cert must",
-			"--password-file ''":                "--password-file is missing",
-			"--password-file " + u.password:     "cannot be opened",
-			"--password-file empty.txt":         "is empty",
-			"--password-file spaced.txt":        "space",
-			"--password-file latin.txt":         "UTF-8",
-			"--password-set-time 2999-01-01":    "--password-set-time must",
-			"--smtp relay":                      "--smtp must",
-			"--smtp-tls ssl":                    "--smtp-tls",
-			"--smtp-user vault":                 "without TLS",
-			"--smtp-password-file password.txt": "needs --smtp-user",
-			"--to nobody":                       "--to must",
-			"--plugin ca.pem":                   "does not run",
-			"--plugin bin/vault":                "is not the plugin",
-			"--mount secret":                    "another secrets engine",
-			"--mount a --mount b":               "one mount",
-			"--config missing/agent.yaml":       "cannot be created",
-			"--config other.yaml":               "is for the Vault at",
-			"--config test.yaml":                "watches erp-test",
+			"--pod ''":                        "--pod is missing",
+			"--pod http://localhost":          "--pod must",
+			"--pod https://localhost/sign-in": "--pod must",
+			"--pod login-abcd.fa.ocs.oraclecloud.com --dry-run": "sign-in address",
+			"--name " + strings.Repeat("n", 129):                "128",
+			"--user " + strings.Repeat("U", 257):                "256",
+			"--password-file long.txt":                          "500 bytes",
+			"--ca-cert bundle.pem":                              "64 KiB",
+			"--ca-cert key.pem":                                 "private key",
+			"--user a:b":                                        "--user must",
+			"--name ../creds":                                   "--name must",
+			"--modules GL,HR":                                   "--modules",
+			"--ca-cert password.txt":                            "--ca-cert must",
+			"--password-file ''":                                "--password-file is missing",
+			"--password-file " + u.password:                     "cannot be opened",
+			"--password-file empty.txt":                         "is empty",
+			"--password-file spaced.txt":                        "space",
+			"--password-file latin.txt":                         "UTF-8",
+			"--password-set-time 2999-01-01":                    "--password-set-time must",
+			"--smtp relay":                                      "--smtp must",
+			"--smtp-tls ssl":                                    "--smtp-tls",
+			"--smtp-user vault":                                 "without TLS",
+			"--smtp-password-file password.txt":                 "needs --smtp-user",
+			"--to nobody":                                       "--to must",
+			"--plugin ca.pem":                                   "does not run",
+			"--plugin bin/vault":                                "is not the plugin",
+			"--mount secret":                                    "another secrets engine",
+			"--mount a --mount b":                               "one mount",
+			"--config missing/agent.yaml":                       "cannot be created",
+			"--config other.yaml":                               "is for the Vault at",
+			"--config test.yaml":                                "watches erp-test",
 		} {
 			u.wantRefusal(installer, flags, cause)
 		}
@@ -121,7 +130,7 @@ func TestSetupNeverRepeatsRejectedLogin(t *testing.T) {
 	u := newSetupUser(t, vaultdev.StartDev)
 	e2etest.MustDo(t, u.oracle.Pod().Disable("API_USER"))
 	u.wantRefusal(installer, "", "Oracle rejected the login")
-	u.wantRefusal(installer, "", "once more with --retry-refused")
+	u.wantRefusal(installer, "", "retry_refused is --retry-refused")
 	u.wantRefusal(installer, "--name other", "no login was sent")
 	if n := e2etest.Logins(u.oracle, "API_USER"); n != 1 {
 		t.Errorf("got %d logins, want 1", n)
@@ -129,7 +138,7 @@ func TestSetupNeverRepeatsRejectedLogin(t *testing.T) {
 
 	e2etest.MustDo(t, u.oracle.Pod().Enable("API_USER"))
 	u.run(installer, u.command+"--retry-refused")
-	u.as(installer).Read("integrations/localhost-api_user").Want(http.StatusOK).Has(e2etest.Fields{"auto_rotate": false})
+	u.as(installer).Read("integrations/localhost-gl").Want(http.StatusOK).Has(e2etest.Fields{"auto_rotate": false})
 }
 
 // After each failure, the flag that the error names repairs it. A failed mail leaves no file that would outlast the correction.
@@ -142,11 +151,11 @@ func TestSetupContinuesWithCorrectedAnswer(t *testing.T) {
 	e2etest.MustDo(t, u.oracle.Pod().AddUser(oraclesim.User{Name: "INT_0", Password: u.password, Access: payablesOnly}))
 	u.command += "--user INT_0 --smtp " + relay + " --smtp-tls starttls --smtp-user vault@example.com --smtp-password-file wrong.txt "
 
-	u.wantRefusal(installer, "--ca-cert ''", "add --ca-cert FILE; otherwise check --pod")
-	u.wantRefusal(installer, "--pod localhost:1", "and then --pod")
-	u.wantRefusal(installer, "", "--modules AP")
-	u.wantRefusal(installer, "--modules AP", "--smtp-password-file")
-	u.wantRefusal(installer, "--smtp-tls implicit", "add --smtp-tls starttls")
+	u.wantRefusal(installer, "--ca-cert ''", "ca_cert is --ca-cert")
+	u.wantRefusal(installer, "--pod localhost:1", "server_url is --pod")
+	u.wantRefusal(installer, "", "modules=AP")
+	u.wantRefusal(installer, "--modules AP", "password_file is --smtp-password-file")
+	u.wantRefusal(installer, "--smtp-tls implicit", "set tls to starttls")
 	u.wantIn(u.run(installer, u.command+"--smtp-password-file password.txt"), "INT_0 is already stored")
 	u.wantIn(u.run(anonymous, "oracle-financials-agent notify test --config agent.yaml"), "delivered")
 }
@@ -201,7 +210,7 @@ vault write auth/approle/role/oracle-financials-agent token_policies=oracle-fina
 	u.write("new.txt", "Another-12345")
 	u.wantNoChange(func() {
 		u.wantIn(u.run(installer, u.command+"--user api_user --password-file new.txt --to other@example.com"), "was not changed")
-		u.wantRefusal(installer, "--user INT_AP --name LOCALHOST-API_USER", "--name")
+		u.wantRefusal(installer, "--user INT_AP --name LOCALHOST-GL", "--name")
 	})
 
 	// The plugin was registered by hand, under another file name than setup would choose.

@@ -108,14 +108,14 @@ func (n *newcomer) converse(line string, pairs ...string) string {
 	return strings.ReplaceAll(screen.String(), "\r", "")
 }
 
-// startAgent runs the command that setup has printed, and returns the address of the status page.
-func (n *newcomer) startAgent(output string) (page string) {
-	found := regexp.MustCompile(`(?s)status page at (\S+)\n.*Start watching: (.*)\n`).FindStringSubmatch(output)
+// startAgent runs the agent by a command line, and returns the address of the status page, which the output of setup names.
+func (n *newcomer) startAgent(output, line string) (page string) {
+	found := regexp.MustCompile(`status page at (\S+)\n`).FindStringSubmatch(output)
 	if found == nil {
-		n.t.Fatalf("setup names no page and no command:\n%s", output)
+		n.t.Fatalf("setup names no page:\n%s", output)
 	}
 
-	agent := n.command(n.t.Context(), found[2])
+	agent := n.command(n.t.Context(), line)
 	agent.Stderr = n.t.Output()
 	e2etest.StartDaemon(n.t, agent)
 	e2etest.Await(n.t, "the agent to read its mount", func() bool { return isReady(n.t, found[1]) })
@@ -165,8 +165,8 @@ vault plugin list -detailed secret | grep oracle-financials
 sha256sum "$(vault read -field=plugin_directory sys/config/state/sanitized)"/* agent.yaml agent.d/*-*
 vault policy read oracle-financials-agent
 vault read auth/approle/role/oracle-financials-agent
-vault read oracle-financials/integrations/localhost-api_user
-vault read -field=password oracle-financials/creds/localhost-api_user`
+vault read oracle-financials/integrations/localhost-gl
+vault read -field=password oracle-financials/creds/localhost-gl`
 
 // The README's three commands lead to a mail about a locked user. A second pod and a second mount follow, each with interruptions.
 func TestThreeCommandsFromPackage(t *testing.T) {
@@ -195,7 +195,7 @@ func TestThreeCommandsFromPackage(t *testing.T) {
 	n.run(regexp.MustCompile(`export PATH=.*`).FindString(screen) + "\ncd / && oracle-financials-agent version")
 	awaitSubject(t, n.inbox, "[test]")
 	wantPrivate(t, n.dir, "agent.d", "agent.d/secret-id", "agent.d/smtp-password")
-	page := n.startAgent(screen)
+	page := n.startAgent(screen, commands[2])
 
 	n.run("vault write oracle-financials/config password_end_date=") // no test depends on the calendar
 	before := n.run(showProduction)
@@ -204,7 +204,7 @@ func TestThreeCommandsFromPackage(t *testing.T) {
 		if diff := cmp.Diff(before, n.run(showProduction)); diff != "" || !isReady(t, page) {
 			t.Fatalf("the first agent is not ready, or what it uses has changed (-before +after):\n%s", diff)
 		}
-		n.run("bin/oracle-financials-agent status localhost-api_user --config agent.yaml") // a new login, as after a restart
+		n.run("bin/oracle-financials-agent status localhost-gl --config agent.yaml") // a new login, as after a restart
 	}
 
 	second := e2etest.StartPod(t, oraclesim.User{Name: "API_USER", Password: n.password}, oraclesim.User{Name: "TEST_USER", Password: n.password})
@@ -212,8 +212,9 @@ func TestThreeCommandsFromPackage(t *testing.T) {
 	e2etest.MustDo(t, os.WriteFile(filepath.Join(n.dir, "password.txt"), []byte(n.password+"\n"), 0o600))
 	setup := commands[1] + " --pod " + atHost(second.URL(), "127.0.0.1") + " --ca-cert ca.pem --password-file password.txt --password-set-time today"
 	n.interruptEachStep(setup+" --user API_USER --name second", productionWorks)
-	testPage := n.startAgent(n.interruptEachStep(setup+" --user TEST_USER --name trial --mount erp-test --smtp "+n.relay+
-		" --smtp-user vault@example.com --smtp-password-file password.txt --from vault@example.com --to test@example.com", productionWorks))
+	output := n.interruptEachStep(setup+" --user TEST_USER --name trial --mount erp-test --smtp "+n.relay+
+		" --smtp-user vault@example.com --smtp-password-file password.txt --from vault@example.com --to test@example.com", productionWorks)
+	testPage := n.startAgent(output, "bin/oracle-financials-agent run --config agent-erp-test.yaml")
 	productionWorks()
 
 	if got := n.run("vault read -field=allowed_hosts oracle-financials/config"); got != "[localhost 127.0.0.1]" || testPage == page {
@@ -227,7 +228,7 @@ func TestThreeCommandsFromPackage(t *testing.T) {
 		pod                      *oraclesim.Server
 		name, mount, integration string
 	}{
-		{n.pod, "API_USER", "oracle-financials", "localhost-api_user"},
+		{n.pod, "API_USER", "oracle-financials", "localhost-gl"},
 		{second, "API_USER", "oracle-financials", "second"},
 		{second, "TEST_USER", "erp-test", "trial"},
 	} {

@@ -1,0 +1,73 @@
+package setup
+
+import (
+	"errors"
+	"os"
+	"slices"
+	"strings"
+
+	"vault-plugin-secrets-oracle-financials/agent/importer"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
+)
+
+// howToContinue returns the last line of a failed run: the command with the answers that are known. It returns nil if there are none.
+//
+// The command lacks --retry-refused, because each use of that flag brings the account closer to a lock.
+func (r *run) howToContinue() error {
+	var words []string
+	add := func(flag string, values ...string) {
+		for _, value := range values {
+			if value != "" {
+				words = append(words, flag, shell.Quote(value))
+			}
+		}
+	}
+
+	add("--pod", shownPod(r.Pod))
+	if r.stored || !importer.MayBePassword(r.User) {
+		add("--user", r.User)
+	}
+	if !r.stored {
+		add("--password-file", shownFile(r.PasswordFile))
+		add("--password-set-time", strings.TrimSuffix(r.PasswordSetTime, "T00:00:00Z"))
+		add("--name", r.Name)
+		add("--modules", strings.Join(r.Modules, ","))
+		add("--ca-cert", r.CACertFile)
+	}
+	add("--smtp", r.SMTPServer)
+	add("--smtp-tls", r.SMTPTLS)
+	add("--smtp-user", r.SMTPUser)
+	add("--smtp-password-file", shownFile(r.SMTPPasswordFile))
+	add("--from", r.From)
+	add("--to", r.To...)
+	if len(words) == 0 {
+		return nil
+	}
+
+	if mountSuffix(r.Mount) != "" {
+		add("--mount", r.Mount)
+	}
+	if r.ConfigFile != r.defaultConfigFile() {
+		add("--config", r.ConfigFile)
+	}
+	if r.DryRun {
+		words = append(words, "--dry-run")
+	}
+
+	command := slices.Concat([]string{shell.Quote(r.Program), "setup"}, words, r.Flags)
+	return errors.New("to continue, correct the cause and run: " + strings.Join(command, " "))
+}
+
+// shownPod returns the pod's address without https://, or "" if text is not a valid one. That may be a URL with a login or a session.
+func shownPod(text string) string {
+	address, _ := parsePod(text)
+	return strings.TrimPrefix(address, "https://")
+}
+
+// shownFile returns the name of a password's file, or "" if there is no such file. The name may then be the password itself.
+func shownFile(name string) string {
+	if _, err := os.Stat(name); err != nil {
+		return ""
+	}
+	return name
+}
