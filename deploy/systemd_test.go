@@ -45,7 +45,8 @@ func TestUnitsHaveRequiredSettings(t *testing.T) {
 		"oracle-financials-agent.service": {
 			"Service.Type":               "notify",
 			"Service.ExecStart":          "/usr/local/bin/oracle-financials-agent run --config /etc/oracle-financials-agent/agent.yaml",
-			"Service.ExecReload":         "/bin/kill -HUP $MAINPID",
+			"Service.ExecReload":         "/usr/local/bin/oracle-financials-agent reload",
+			"Service.RuntimeDirectory":   "oracle-financials-agent",
 			"Service.Restart":            "always",
 			"Service.WatchdogSec":        "2min",
 			"Service.StateDirectory":     "oracle-financials-agent",

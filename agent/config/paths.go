@@ -31,15 +31,7 @@ func (c *Config) paths() []namedPath {
 	}
 
 	for i := range c.Receivers {
-		r := &c.Receivers[i]
-		key := fmt.Sprintf("receivers[%d].", i)
-		paths = append(paths,
-			namedPath{key + "url_file", &r.URLFile},
-			namedPath{key + "password_file", &r.PasswordFile},
-			namedPath{key + "client_secret_file", &r.ClientSecretFile},
-			namedPath{key + "secret_file", &r.SecretFile},
-			namedPath{key + "routing_key_file", &r.RoutingKeyFile},
-		)
+		paths = append(paths, c.Receivers[i].paths(fmt.Sprintf("receivers[%d].", i))...)
 	}
 
 	for i := range c.Proxies {
@@ -48,6 +40,17 @@ func (c *Config) paths() []namedPath {
 		paths = append(paths, namedPath{key + "web_config_file", &p.WebConfigFile}, namedPath{key + "server_ca_cert", &p.ServerCACert})
 	}
 	return paths
+}
+
+// paths returns the receiver's keys that hold a path, each after prefix.
+func (r *Receiver) paths(prefix string) []namedPath {
+	return []namedPath{
+		{prefix + "url_file", &r.URLFile},
+		{prefix + "password_file", &r.PasswordFile},
+		{prefix + "client_secret_file", &r.ClientSecretFile},
+		{prefix + "secret_file", &r.SecretFile},
+		{prefix + "routing_key_file", &r.RoutingKeyFile},
+	}
 }
 
 // unixPath and windowsPath match a path that is absolute or begins with ./ or ../, and has no control characters. On Windows, both slashes

@@ -1,6 +1,9 @@
 package config
 
 import (
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -71,6 +74,18 @@ func (r *Receiver) setDefaults() {
 	r.MinSeverity = account.SeverityWarning
 	r.RepeatInterval = 24 * time.Hour
 	r.SendResolved = true
+}
+
+// Digest returns a hash that changes with the receiver's settings and with the secrets in its files, but not with the files' paths. A weak
+// password could be guessed from it, so it must be kept like a secret.
+func (r Receiver) Digest() string {
+	for _, path := range r.paths("") {
+		content, _ := ReadSecret(*path.value) // an unreadable file counts as empty, which no receiver that works has
+		*path.value = content.Reveal()
+	}
+
+	settings, _ := json.Marshal(r) // it has only text and numbers
+	return fmt.Sprintf("%x", sha256.Sum256(settings))
 }
 
 type keyRule int

@@ -87,6 +87,34 @@ func TestReloadsContinueAfterBadConfiguration(t *testing.T) {
 	})
 }
 
+func TestReloadCommandFailsWithTheDaemon(t *testing.T) {
+	t.Parallel()
+	runtime := testenv.SocketDir(t)
+	environ := func(name string) string { return map[string]string{"RUNTIME_DIRECTORY": runtime}[name] }
+	reload := func() (code int, said string) {
+		var stderr strings.Builder
+		code = run(t.Context(), []string{"reload"}, process{environ: environ, in: os.Stdin, out: t.Output(), err: &stderr})
+		return code, stderr.String()
+	}
+	if code, _ := reload(); code == 0 {
+		t.Error("the reload succeeds without a daemon")
+	}
+
+	results := make(chan error, 1)
+	if err := serveReloads(t.Context(), reloadSocket(environ), func() error { return <-results }); err != nil {
+		t.Fatal(err)
+	}
+
+	results <- errors.New("the cause")
+	if code, said := reload(); code == 0 || !strings.Contains(said, "the cause") {
+		t.Errorf("a failed reload exits with %d and says %q, want a failure with its cause", code, said)
+	}
+	results <- nil
+	if code, said := reload(); code != 0 {
+		t.Errorf("a successful reload exits with %d and says %q", code, said)
+	}
+}
+
 func TestLossOfLastReceiverIsLoggedOnce(t *testing.T) {
 	t.Parallel()
 	var log strings.Builder

@@ -126,13 +126,15 @@ func TestEveryCommandRefusesOlderEngine(t *testing.T) {
 		"proxy":           nil, // refuses no engine, because that would stop applications
 
 		// These do not ask the engine.
-		"docs":        nil,
-		"docs man":    nil,
-		"notify":      nil,
-		"notify test": nil,
-		"policy":      nil,
-		"validate":    nil,
-		"version":     nil,
+		"docs":           nil,
+		"docs man":       nil,
+		"notify":         nil,
+		"notify digests": nil,
+		"notify test":    nil,
+		"reload":         nil,
+		"policy":         nil,
+		"validate":       nil,
+		"version":        nil,
 	}
 
 	m := newWatchedMount(t)

@@ -43,6 +43,9 @@ apply. Run it as the agent's user, which can read the receivers' secrets. The co
 connect to Vault, and it leaves no record. Like the daemon, it waits minutes for a slow mail server,
 unless --timeout is shorter.
 
+The command has your variables and permissions, so it proves nothing about a systemd service.
+deploy/systemd/install.sh tests the service itself.
+
 The exit code is 0 if every receiver accepted the message, and 3 if one did not.`,
 		Example: `  oracle-financials-agent notify test --config /etc/oracle-financials-agent/agent.yaml
   oracle-financials-agent notify test on-call --config /etc/oracle-financials-agent/agent.yaml`,
@@ -50,7 +53,29 @@ The exit code is 0 if every receiver accepted the message, and 3 if one did not.
 		RunE:              func(cmd *cobra.Command, args []string) error { return s.notifyTest(cmd.Context(), args) },
 	})
 
+	// deploy/systemd/install.sh compares these lines with those of its last run, to test only the receivers that have changed.
+	cmd.AddCommand(&cobra.Command{
+		Use:    "digests",
+		Short:  "Print each receiver's name, and a hash of its settings and secrets",
+		Hidden: true,
+		Args:   noArguments,
+		RunE:   func(*cobra.Command, []string) error { return s.printDigests() },
+	})
+
 	return cmd
+}
+
+func (s *settings) printDigests() error {
+	loaded, err := s.load()
+	if err != nil {
+		return err
+	}
+
+	all, err := chosenReceivers(loaded.Receivers, nil)
+	for _, r := range all {
+		fmt.Fprintln(s.proc.out, r.Name, r.Digest())
+	}
+	return err
 }
 
 // notifyTest sends a test message to the named receivers at the same time, and prints the results.

@@ -47,3 +47,36 @@ func TestTimeoutOrInterruptEndsTheWaitForAMailServer(t *testing.T) {
 		}
 	}
 }
+
+func TestDigestChangesWithSettingsAndSecrets(t *testing.T) {
+	t.Parallel()
+	const slack = "receivers: [{name: chat, type: slack, url_file: ./url}]"
+	digest := func(receivers, url string) string {
+		t.Helper()
+		dir := t.TempDir() // the files' paths differ each time
+		for name, text := range map[string]string{"agent.yaml": "state_dir: ./state\n" + receivers, "url": url} {
+			if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+
+		var stdout strings.Builder
+		args := []string{"notify", "digests", "--config", filepath.Join(dir, "agent.yaml")}
+		code := run(t.Context(), args, process{environ: func(string) string { return "" }, in: os.Stdin, out: &stdout, err: t.Output()})
+		if code != output.ExitOK || strings.Contains(stdout.String(), "canary") {
+			t.Fatalf("got the exit code %d and %q, want success without the secret", code, &stdout)
+		}
+		return stdout.String()
+	}
+
+	first := digest(slack, "https://example.com/canary")
+	if same := digest("# a comment\n"+slack, "https://example.com/canary\r\n"); same != first {
+		t.Errorf("the same receiver has the digests %q and %q", first, same)
+	}
+	if digest(slack, "https://example.com/canary2") == first {
+		t.Error("another secret has the same digest")
+	}
+	if digest(strings.Replace(slack, "slack", "teams", 1), "https://example.com/canary") == first {
+		t.Error("another type has the same digest")
+	}
+}

@@ -113,7 +113,7 @@ func rootCommand(s *settings) *cobra.Command {
 	addGroup(root, "Repair after an incident", releaseCommand(s), replaceCommand(s), recoverCommand(s))
 	addGroup(root, "Run as a service or on a schedule", runCommand(s), sweepCommand(s), proxyCommand(s))
 	const setUp = "Configure the agent"
-	addGroup(root, setUp, validateCommand(s), notifyCommand(s), policyCommand(s), versionCommand(s), docsCommand())
+	addGroup(root, setUp, validateCommand(s), notifyCommand(s), policyCommand(s), versionCommand(s), docsCommand(), reloadCommand(s))
 	root.SetCompletionCommandGroupID(setUp)
 	return root
 }

@@ -133,6 +133,7 @@ func (s *settings) run(ctx context.Context) error {
 	manager := systemd{log: log}
 	go manager.watch(ctx, daemon.Healthy)
 	go manager.reloadOn(ctx, hangups(ctx), daemon.Reload)
+	manager.answerReloads(ctx, reloadSocket(s.proc.environ), daemon.Reload)
 	manager.notify(ready)
 
 	if err := runAll(ctx, cancel, parts, func() { manager.notify(stopping) }); err != nil {

@@ -60,3 +60,13 @@ func (s systemd) reloadOn(ctx context.Context, signals <-chan os.Signal, reload 
 		}
 	}
 }
+
+// answerReloads serves systemctl reload on a socket, if the unit gives it a path. A failure does not stop the daemon, which must still notify.
+func (s systemd) answerReloads(ctx context.Context, socket string, reload func() error) {
+	if socket == "" {
+		return
+	}
+	if err := serveReloads(ctx, socket, reload); err != nil {
+		s.log.Warn("failed to open the socket for systemctl reload: restart the service instead", "error", err)
+	}
+}

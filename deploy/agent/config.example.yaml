@@ -8,7 +8,8 @@
 #   oracle-financials-agent validate --config agent.yaml    lists all errors in the file
 #
 # Do not write secrets into this file, only the paths of files with secrets. Paths must begin with /, ./ or ../. Relative paths are
-# resolved from the directory of this file.
+# resolved from the directory of this file. For the systemd service, keep all those files in agent.d, from where
+# deploy/systemd/install.sh copies them.
 
 # The connection to Vault. These keys override VAULT_ADDR, VAULT_NAMESPACE, VAULT_CACERT and Vault's other environment
 # variables.
@@ -17,7 +18,7 @@ vault:
   # The Vault Enterprise namespace. It applies to the login and is prefixed to every mount path.
   namespace: finance
   # A PEM file with the CA certificates that verify Vault's TLS certificate.
-  ca_cert: /etc/oracle-financials-agent/vault-ca.pem
+  ca_cert: ./agent.d/vault-ca.pem
 
   # The auth method: token, token_file, approle, kubernetes, jwt or cert. The default is token, for tests. It uses VAULT_TOKEN
   # or the token of `vault login`.
@@ -26,16 +27,15 @@ vault:
     # The path of the auth method in Vault (default: its name).
     mount: approle
     role_id: 6f1c4a1e-0f0c-4d52-9a53-2f4a3d7c1b90
-    # With the systemd unit in deploy/systemd, use /run/credentials/oracle-financials-agent.service/secret-id.
-    secret_id_file: /etc/oracle-financials-agent/secret-id
+    secret_id_file: ./agent.d/secret-id
     # Set this to true if the file contains a response-wrapping token instead of the SecretID itself.
     secret_id_wrapped: false
 
   # AppRole with the RoleID in a file:
   # auth:
   #   method: approle
-  #   role_id_file: /etc/oracle-financials-agent/role-id
-  #   secret_id_file: /etc/oracle-financials-agent/secret-id
+  #   role_id_file: ./agent.d/role-id
+  #   secret_id_file: ./agent.d/secret-id
 
   # A token that another program renews, such as Vault Agent. The agent reads the file again when it changes.
   # auth:
@@ -58,8 +58,8 @@ vault:
   # A client certificate. Without cert_name, Vault uses any role that matches the certificate.
   # auth:
   #   method: cert
-  #   client_cert: /etc/oracle-financials-agent/client.pem
-  #   client_key: /etc/oracle-financials-agent/client-key.pem
+  #   client_cert: ./agent.d/client.pem
+  #   client_key: ./agent.d/client-key.pem
   #   cert_name: oracle-financials-agent
 
 # The mount paths of the secrets engine, each with an optional namespace prefix. They appear in the `mount` label of the metrics.
@@ -79,7 +79,7 @@ external_url: https://agent.example.com
 
 # A Prometheus web configuration file that sets up TLS and basic auth for the listen address. Without a login, other machines get
 # only the metrics and the probes.
-web_config_file: /etc/oracle-financials-agent/web.yaml
+web_config_file: ./agent.d/web.yaml
 
 # Serve the status page and the report, which name Oracle users, without a login. Set it only behind an ingress that has its own login.
 public_page: false
@@ -90,7 +90,7 @@ state_dir: /var/lib/oracle-financials-agent
 
 # A file with the secret address of a monitoring service, which alerts people when the calls stop. The daemon sends it a GET
 # once a minute, but only while it can read every mount and write its state, and no receiver has been failing for five minutes.
-heartbeat_url_file: /etc/oracle-financials-agent/heartbeat-url
+heartbeat_url_file: ./agent.d/heartbeat-url
 
 # The lowest level to log: trace, debug, info, warn or error.
 log_level: info
@@ -112,11 +112,11 @@ receivers:
     to: [oracle-admins@example.com, on-call@example.com]
     # Omit both if the server needs no login. The password is never sent without TLS.
     username: vault@example.com
-    password_file: /etc/oracle-financials-agent/smtp-password
+    password_file: ./agent.d/smtp-password
     # For Microsoft 365, replace password_file with these four keys for OAuth. username is then the mailbox. See docs/mail.md.
     # token_url: https://login.microsoftonline.com/TENANT/oauth2/v2.0/token
     # client_id: 00001111-aaaa-2222-bbbb-3333cccc4444
-    # client_secret_file: /etc/oracle-financials-agent/smtp-client-secret
+    # client_secret_file: ./agent.d/smtp-client-secret
     # scope: https://outlook.office365.com/.default
 
   # CloudEvents 1.0, signed as Standard Webhooks.
@@ -125,7 +125,7 @@ receivers:
     # Put an address with a user, a password or a query into a file, and use url_file instead of url.
     url: https://tickets.example.com/hooks/oracle
     # A file with the signing secret in the Standard Webhooks format: whsec_ followed by the key in base64.
-    secret_file: /etc/oracle-financials-agent/ticketing-secret
+    secret_file: ./agent.d/ticketing-secret
     # The lowest severity to send: ok, unknown, warning or critical.
     min_severity: warning
     # The time after which an open problem is sent again. 0 disables reminders.
@@ -136,7 +136,7 @@ receivers:
   # The address of a Slack webhook or a Teams workflow is a secret itself.
   - name: finance-channel
     type: slack
-    url_file: /etc/oracle-financials-agent/slack-url
+    url_file: ./agent.d/slack-url
     # During quiet hours the receiver is notified only when a critical problem starts, changes or ends. If `to` is before
     # `from`, they end on the next day. `days` are the days on which they begin (default: every day). 24:00 is the end of a day.
     quiet_hours:
@@ -151,7 +151,7 @@ receivers:
 
   - name: finance-team
     type: teams
-    url_file: /etc/oracle-financials-agent/teams-url
+    url_file: ./agent.d/teams-url
     # With match, the receiver hears only of the integrations that match a value in each list. In a value, * matches any text and
     # ? matches one character. Another receiver must have no match, and take warnings.
     match:
@@ -161,7 +161,7 @@ receivers:
   # The routing key of an integration of the type Events API v2. url is required only outside PagerDuty's US region.
   - name: on-call
     type: pagerduty
-    routing_key_file: /etc/oracle-financials-agent/pagerduty-key
+    routing_key_file: ./agent.d/pagerduty-key
     url: https://events.eu.pagerduty.com/v2/enqueue
     min_severity: critical
     match:
@@ -183,9 +183,9 @@ proxies:
     # Without this key, a proxy for other machines needs users or client certificates in web_config_file.
     login: connector
     # A Prometheus web configuration file that sets up TLS and basic auth for the proxy.
-    web_config_file: /etc/oracle-financials-agent/proxy-web.yaml
+    web_config_file: ./agent.d/proxy-web.yaml
     # Additional certificate authorities for Oracle's server.
-    server_ca_cert: /etc/oracle-financials-agent/server-ca.pem
+    server_ca_cert: ./agent.d/server-ca.pem
     # The URL that the proxy writes into links. Set it if a load balancer is in front of the proxy. Default: the address in the request.
     public_url: https://fusion.example.com
     # The maximum number of concurrent requests that wait for Oracle's response. Default: 2 with a password, 32 with a token.

@@ -125,7 +125,7 @@ func (a *agentProcess) startMailpit(program, mode string, flags ...string) mailp
 
 	receiver := strings.NewReplacer(
 		"smtp.example.com:587", addresses[1], "tls: starttls", "tls: "+mode,
-		"/etc/oracle-financials-agent/smtp-password", a.writeFile("smtp-password", password+"\n"),
+		"./agent.d/smtp-password", a.writeFile("smtp-password", password+"\n"),
 	).Replace(excerpt(t, "deploy/agent/config.example.yaml", `(  - name: oracle-admins\n(?:    .*\n)+)`))
 	a.addReceivers(&receivers{yaml: "state_dir: ./state\nreceivers:\n" + receiver})
 	pit := mailpit{t, addresses[0]}

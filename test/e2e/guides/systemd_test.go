@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 
@@ -29,15 +30,15 @@ refused INSTALL
 test ! -e /etc/oracle-financials-agent
 sleep 2; kill $!; wait $!
 refused INSTALL
-install -m 0644 ca.pem smtp-ca.pem /etc/oracle-financials-agent
-echo SSL_CERT_FILE=/etc/oracle-financials-agent/smtp-ca.pem | tee /etc/oracle-financials-agent/environment > agent-erp-test.d/environment
+cp ca.pem smtp-ca.pem agent.d/
+echo SSL_CERT_FILE=./agent.d/smtp-ca.pem > agent.d/environment
+cp smtp-ca.pem agent-erp-test.d/
+echo SSL_CERT_FILE=./agent-erp-test.d/smtp-ca.pem > agent-erp-test.d/environment
 INSTALL
 first=` + invocation + `
 deploy/systemd/install.sh agent-erp-test.yaml
 test "$first" = ` + invocation + `
-sed -i s/oracle-admins@/others@/ agent.yaml
-refused INSTALL
-test -z "$(find /etc/oracle-financials-* -type f -perm /077 ! -name '*.yaml' ! -name '*.pem' ! -name environment)"
+test -z "$(find /etc/oracle-financials-* -type f -perm /077 ! -name '*.yaml' ! -name '*.pem')"
 `
 
 // invocation expands to an ID that changes with each start of the agent's service.
@@ -95,9 +96,7 @@ touch /work/well
 // requires STARTTLS and a login. The removal leaves nothing behind.
 func TestServicesUnderSystemd(t *testing.T) {
 	t.Parallel()
-	if _, err := os.Stat("/lib/systemd/systemd"); err != nil || os.Geteuid() != 0 {
-		t.Skip("only root can start a systemd, and where there is one: the services are not tried")
-	}
+	needSystemd(t)
 	r := newReader(t, vaultdev.StartDev)
 	smtpServer, smtpCA, inbox := startMailServer(t, r.password)
 	r.exports += "export SSL_CERT_FILE=" + smtpCA + "\n"
@@ -127,12 +126,7 @@ func TestServicesUnderSystemd(t *testing.T) {
 	}))
 	defer monitor.Close()
 
-	work := t.TempDir()
-	r.run(anonymous, "mkdir "+work+"/bin && cp -L bin/vault "+work+"/bin/ && cp -rL deploy agent* ca.pem "+smtpCA+" "+work)
-	// Build the agent as it is released, even under -race.
-	_, err := vaultdev.Program{Name: vaultdev.AgentProgram}.Build(t.Context(), work+"/bin")
-	e2etest.MustDo(t, err)
-	runUnderSystemd(t, work, r.servicesScript(monitor.URL))
+	runUnderSystemd(t, r.unpackForSystemd(smtpCA), r.servicesScript(monitor.URL))
 
 	for subject, want := range map[string]int{"[test]": 4, "[critical] ap-prod": 1} { // setup and the script each test both agents
 		if got := strings.Count(strings.Join(inbox(), ""), "Subject: "+subject); got != want {
@@ -147,9 +141,33 @@ func TestServicesUnderSystemd(t *testing.T) {
 	}
 }
 
+func needSystemd(t *testing.T) {
+	t.Helper()
+	if _, err := os.Stat("/lib/systemd/systemd"); err != nil || os.Geteuid() != 0 {
+		t.Skip("only root can start a systemd, and where there is one: the services are not tried")
+	}
+}
+
+// unpackForSystemd returns a folder like that of a package, with the results of setup, the pod's CA and the mail server's.
+func (r *reader) unpackForSystemd(smtpCA string) (work string) {
+	work = r.t.TempDir()
+	r.run(anonymous, "mkdir "+work+"/bin && cp -L bin/vault "+work+"/bin/ && cp -rL deploy agent* ca.pem "+smtpCA+" "+work)
+
+	// Build the agent as it is released, even under -race.
+	_, err := vaultdev.Program{Name: vaultdev.AgentProgram}.Build(r.t.Context(), work+"/bin")
+	e2etest.MustDo(r.t, err)
+	return work
+}
+
+// oneSystemd lets one test at a time run a systemd, because they share the machine's kernel, and would give their services the same user IDs.
+var oneSystemd sync.Mutex
+
 // runUnderSystemd runs a script as root on a new system, which sees the directory work as /work. The script must create /work/well.
 func runUnderSystemd(t *testing.T, work, script string) {
 	t.Helper()
+	oneSystemd.Lock()
+	defer oneSystemd.Unlock()
+
 	e2etest.MustDo(t, os.WriteFile(filepath.Join(work, "check.sh"), []byte(script), 0o600))
 	cmd := exec.CommandContext(t.Context(), "unshare", "--mount", "--propagation", "private", "sh", "testdata/systemd/start.sh", work)
 	output, err := cmd.CombinedOutput()
@@ -184,7 +202,7 @@ func (r *reader) servicesScript(monitor string) string {
 	script.WriteString(joinCommands(section(r.t, steps, "More systemd units")) + serviceChecks)
 
 	// The upgrade and the removal of the second agent come before that of everything.
-	last := section(r.t, steps, "Change, upgrade, uninstall")
+	last := section(r.t, steps, "Upgrade and uninstall")
 	script.WriteString(joinCommands(last[:len(last)-1]) + secondAgentChecks + last[len(last)-1].commands + removalChecks)
 
 	addresses := make([]string, 2)

@@ -2,6 +2,7 @@
 #
 # Its file system has only this machine's /usr, so that none of the machine's services starts a second time. It sees the directory
 # WORK as /work, runs /work/check.sh as a service, and stops. It shares this machine's network. The mounts end with the namespaces.
+# It lacks the right to reboot, which no test needs.
 set -eu
 work=$1
 root=$work/root
@@ -67,5 +68,5 @@ mount --make-rshared /
 systemd=/lib/systemd/systemd
 exec env -i container=test PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin "$systemd" --system --unit=check.service --log-target=journal
 END
-sh -c 'echo $$ >"$1/cgroup.procs" && exec unshare --fork --kill-child --pid --mount --uts --ipc --cgroup --propagation private \
-    sh "$2/inside.sh"' sh "$group" "$work" </dev/null
+sh -c 'echo $$ >"$1/cgroup.procs" && exec setpriv --bounding-set -sys_boot \
+    unshare --fork --kill-child --pid --mount --uts --ipc --cgroup --propagation private sh "$2/inside.sh"' sh "$group" "$work" </dev/null
