@@ -43,7 +43,12 @@ func neededVariables(vault config.Vault, getenv func(string) string) []string {
 
 // noteVariables names what the agent needs besides its configuration. It omits the values, which may hold a proxy's password.
 func (r *run) noteVariables() {
-	if names := neededVariables(r.agentVault(), r.Getenv); len(names) > 0 {
+	vault := r.agentVault()
+	if r.kept == nil && !exists(r.file(secretIDFile)) {
+		vault.CACert = r.VaultCAFile // the real run saves it with the login
+	}
+
+	if names := neededVariables(vault, r.Getenv); len(names) > 0 {
 		r.notef("The agent also needs %s, which this shell has and %s cannot hold. For a service, write each as NAME=VALUE into %s.",
 			prose.And(names), r.ConfigFile, r.file(environmentFile))
 	}

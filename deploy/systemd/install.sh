@@ -185,6 +185,21 @@ put() {
     fi
 }
 
+# set_changes_aside copies each changed file to a free name, before it is replaced, so that not even a power failure loses it.
+set_changes_aside() {
+    local target copy
+    for target in "${changed[@]}"; do
+        copy=$target.old
+        while [ -e "$copy" ]; do
+            copy+=.old
+        done
+        mkdir -p "$work/new${copy%/*}"
+        cp -p "$target" "$work/new$copy"
+        replace "$copy"
+        set_aside+=("$copy")
+    done
+}
+
 # install_files installs the planned files, and whatever a first run needs besides them.
 install_files() {
     # Other agents and proxies may run the installed binary, and the unit belongs to it, so only an upgrade replaces the two.
@@ -203,7 +218,7 @@ install_files() {
     fi
 }
 
-# restore undoes install_files. It runs after any failure, and after Ctrl-C.
+# restore undoes every replacement. It runs after any failure, and after Ctrl-C.
 restore() {
     local target complete=true
     $was_running || systemctl stop "$name.service"
@@ -312,11 +327,6 @@ test_receivers() {
 # keep records the configuration that has passed, and makes the service start with the machine.
 keep() {
     local target
-    for target in "${changed[@]}"; do
-        cp -aT --backup=numbered "$work/old$target" "$target.old"
-        echo "The previous $target is kept as $target.old."
-    done
-
     realpath "$config" >"$work/installed"
     for target in "${copies[@]}"; do
         echo "$(checksum <"$work/new$target") $target" >>"$work/installed"
@@ -337,6 +347,7 @@ exec {lock}</etc/systemd/system
 flock --nonblock "$lock" || fail "this script is already running: wait until it has ended"
 
 replaced=()
+set_aside=()
 new_state=false
 work=$(mktemp -d /run/oracle-financials-install.XXXXXX)
 trap clean_up EXIT
@@ -352,6 +363,7 @@ inactive | failed) was_running=false ;;
 *) was_running=true ;;
 esac
 
+set_changes_aside
 install_files
 systemctl daemon-reload
 start_service
@@ -360,5 +372,6 @@ test_vault
 test_receivers
 keep
 
+[ ${#set_aside[@]} = 0 ] || echo "The files that had been changed are kept as ${set_aside[*]}."
 cmp -s "$packaged" "$agent" || echo "The service runs $agent, which is not the agent of this package. deploy/README.md says how to upgrade."
 echo "The service $name runs, and reads Vault. To change it, edit $config or $folder, and run this script again."
