@@ -5,6 +5,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"unicode"
 
 	"vault-plugin-secrets-oracle-financials/agent/importer"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
@@ -24,7 +25,7 @@ func (r *run) howToContinue() error {
 	}
 
 	add("--pod", shownPod(r.Pod))
-	if r.stored || !importer.MayBePassword(r.User) {
+	if r.stored || !importer.MayBePassword(r.User) || !strings.ContainsFunc(r.User, unicode.IsDigit) { // Oracle's passwords have a digit
 		add("--user", r.User)
 	}
 	if !r.stored {

@@ -24,6 +24,9 @@ const (
 	stateFolder      = "state"
 )
 
+// maxMountLength keeps the names of the files and of the service below the 255 bytes that Linux and systemd allow.
+const maxMountLength = 128
+
 // mountSuffix returns the ending that sets the names for a mount apart from those for the default mount.
 func mountSuffix(mount string) string {
 	if mount == config.Defaults().Mounts[0] {

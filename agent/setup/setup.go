@@ -117,6 +117,9 @@ func (r *run) sayWhatIsNext() {
 
 // prepare does everything that changes nothing. The secrets are asked for last, when no other obstacle is known.
 func (r *run) prepare(ctx context.Context, plan io.Writer) error {
+	if len(r.Mount) > maxMountLength {
+		return fmt.Errorf("--mount must have at most %d characters, because files and a service are named after it", maxMountLength)
+	}
 	if err := r.readConfig(); err != nil {
 		return err
 	}

@@ -57,8 +57,8 @@ check_source() {
     [ "$(id -u)" = 0 ] || fail "only root can install a service: put sudo before the command"
     [ -d /run/systemd/system ] || fail "systemd does not run on this machine: start the agent under another supervisor"
     [ -x "$packaged" ] || fail "$packaged is missing: run the script in an unpacked package, or in the built source"
-    [[ $stem =~ ^[A-Za-z0-9_.-]+$ && -f $config && -d $folder ]] ||
-        fail "$config with the folder $folder is not a result of setup: name a file such as agent.yaml"
+    [[ -f $config && -d $folder ]] || fail "$config or the folder $folder does not exist: give the path of the file that setup has written"
+    [[ $stem =~ ^[A-Za-z0-9_.-]+$ ]] || fail "a service cannot be named after $config: use only letters, digits, _, - and . in the file's name"
     [ ! -e "$folder/state/agent.lock" ] || flock -n "$folder/state/agent.lock" true || fail "an agent runs with $config: stop it first"
 
     local file base
@@ -104,10 +104,11 @@ plan() {
 
 # plan_copies plans the service's copy of the configuration, and the drop-ins that hand it the files of agent.d.
 plan_copies() {
-    local text base mode
+    local text line base mode
     text=$(with_service_paths "$config")
-    if grep -qE "^[^#]*: +[\"']?\.\.?/" <<<"$text"; then
-        fail "$config names a file by a relative path outside ./$stem.d/, which the service would not find: move the file there"
+    if line=$(grep -m 1 -nE "^[^#]*: +[\"']?\.\.?/" <<<"$text"); then
+        fail "line ${line%%:*} of $config has a relative path outside ./$stem.d/, which the service would not find." \
+            "Move that file into $folder, and write ./$stem.d/NAME. For state_dir, write ./$stem.d/state."
     fi
 
     planned=()
@@ -234,10 +235,15 @@ restore() {
         echo "The previous configuration could not be restored. Correct the cause above, and run this script again."
     elif ! $was_running; then
         echo "The script has undone its changes. The service $name does not run, so it watches nothing."
-    elif systemctl restart "$name.service"; then
+    elif ! $restarted; then
+        echo "The previous configuration is restored. The service $name was not restarted, and still runs with it."
+    elif ! systemctl restart "$name.service"; then
+        echo "The previous configuration is restored, but the service $name does not start: see journalctl --unit $name"
+    elif reads_vault "$etc/agent.yaml" as_service; then
         echo "The previous configuration is restored, and the service $name runs with it again."
     else
-        echo "The previous configuration is restored, but the service $name does not start: see journalctl --unit $name"
+        echo "The previous configuration is restored, but with it the service $name cannot read Vault, so it watches nothing." \
+            "Correct the causes above, and run this script again."
     fi
 }
 
@@ -251,6 +257,7 @@ clean_up() {
 start_service() {
     local began
     began=$(date +%s)
+    restarted=true
     if ! systemctl restart "$name.service" 2>/dev/null; then
         journalctl --sync
         journalctl --unit "$name" --since "@$began" --lines 10 --output cat --no-pager >&2
@@ -258,8 +265,34 @@ start_service() {
     fi
 }
 
+# with_variables begins a command line that has only the variables on its standard input, because every user can see a command's arguments.
+# shellcheck disable=SC2016
+with_variables=(env -i /bin/bash -c 'while IFS= read -rd "" variable; do export "$variable"; done; exec "$@" </dev/null' -)
+
+# with_root_paths copies standard input, with the paths of the secrets in /etc in place of those that exist only once the service has started.
+with_root_paths() {
+    local base rules=(-e '')
+    for base in "${files[@]}"; do
+        rules+=(-e "s#$credentials/$base#$etc/$base#g")
+    done
+    LC_ALL=C sed --null-data "${rules[@]}"
+}
+
+# as_root COMMAND runs a command with the variables that the service would get. Only systemd can say which those are, because it reads them by
+# its own rules. The cache keeps repeated runs from locking the AppRole with a refused secret ID.
+as_root() {
+    local file properties=(--property "Environment=$(systemctl show --value --property Environment "$name.service")")
+    while read -r file _; do
+        [ -z "$file" ] || properties+=(--property "EnvironmentFile=-$file")
+    done < <(systemctl show --value --property EnvironmentFiles "$name.service")
+
+    systemd-run --quiet --collect --service-type oneshot "${properties[@]}" --setenv XDG_CACHE_HOME=/run/oracle-financials-install \
+        --property "StandardOutput=file:$work/variables" env --null &&
+        with_root_paths <"$work/variables" | "${with_variables[@]}" "$@"
+}
+
 # as_service COMMAND runs a command as the service's process would: with its user and groups, its variables, and its view of the files and
-# the network. The variables go through standard input, because every user can see a command line.
+# the network.
 as_service() {
     local pid uid gid groups
     pid=$(systemctl show --value --property MainPID "$name.service")
@@ -268,9 +301,8 @@ as_service() {
     gid=$(awk '$1 == "Gid:" { print $2 }' "/proc/$pid/status")
     groups=$(awk -v all="$gid" '$1 == "Groups:" { for (i = 2; i <= NF; i++) all = all "," $i; print all }' "/proc/$pid/status")
 
-    # shellcheck disable=SC2016
     nsenter --target "$pid" --mount --net setpriv --reuid "$uid" --regid "$gid" --groups "$groups" --no-new-privs \
-        env -i /bin/bash -c 'while IFS= read -rd "" variable; do export "$variable"; done; exec "$@" </dev/null' - "$@" <"/proc/$pid/environ"
+        "${with_variables[@]}" "$@" <"/proc/$pid/environ"
 }
 
 variables_advice="The service has none of your shell's variables, and cannot read your files. If the cause is a private CA or a network proxy, \
@@ -281,12 +313,21 @@ test_files() {
         fail "the service cannot use this configuration. Put each file that $config names into $folder, and name it as ./$stem.d/NAME."
 }
 
-# test_vault sends the daemon's two requests to each mount. The exit code would also count the states of the users, so the report decides.
+# reads_vault CONFIG AS sends the daemon's two requests to each mount. The exit code also counts the states of the users, so the report decides.
+reads_vault() {
+    ("$2" "$agent" plan --output json --timeout 1m --config "$1" >"$work/plan") || true
+    grep -q '^  "mounts":' "$work/plan" && ! grep -q '^  "faults":' "$work/plan"
+}
+
+# rehearse finds a wrong mount or login while the old daemon still runs. A restart would cost the daemon its Vault token, which may have
+# outlived its secret ID, and a daemon without a mount would close that mount's alerts.
+rehearse() {
+    with_root_paths <"$etc/agent.yaml" >"$work/agent.yaml"
+    reads_vault "$work/agent.yaml" as_root || fail "the service would not be able to read Vault, for the reason above." "$variables_advice"
+}
+
 test_vault() {
-    as_service "$agent" plan --output json --timeout 1m --config "$etc/agent.yaml" >"$work/plan" || true
-    if ! grep -q '^  "mounts":' "$work/plan" || grep -q '^  "faults":' "$work/plan"; then
-        fail "the service cannot read Vault, for the reason above." "$variables_advice"
-    fi
+    reads_vault "$etc/agent.yaml" as_service || fail "the service cannot read Vault, for the reason above." "$variables_advice"
 
     # After a refused login, the daemon waits for up to an hour. The login has just worked, so end that wait.
     local refusals=("$state"/refused-login-*.json)
@@ -349,6 +390,7 @@ flock --nonblock "$lock" || fail "this script is already running: wait until it 
 replaced=()
 set_aside=()
 new_state=false
+restarted=false
 work=$(mktemp -d /run/oracle-financials-install.XXXXXX)
 trap clean_up EXIT
 trap 'exit 1' HUP INT TERM PIPE
@@ -366,6 +408,7 @@ esac
 set_changes_aside
 install_files
 systemctl daemon-reload
+rehearse
 start_service
 test_files
 test_vault

@@ -93,6 +93,7 @@ func TestSetupChecksBeforeItChanges(t *testing.T) {
 			"--password-file long.txt":                          "500 bytes",
 			"--ca-cert bundle.pem":                              "64 KiB",
 			"--ca-cert key.pem":                                 "private key",
+			"--mount " + strings.Repeat("m", 301):               "--mount must",
 			"--user a:b":                                        "--user must",
 			"--name ../creds":                                   "--name must",
 			"--modules GL,HR":                                   "--modules",

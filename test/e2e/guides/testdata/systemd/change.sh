@@ -45,7 +45,7 @@ test -z "$(find /etc/$S -type f -perm /077 ! -name agent.yaml ! -name ca.pem)"
 # A broken edit leaves the old service running.
 cp agent.yaml good.yaml
 for edit in s/^receivers:/recievers:/ '/^receivers:/,$d' 's|/webhook$|/missing|' s/webhook-secret/no-secret/ \
-    's|./agent.d/webhook-secret|/work/agent.d/webhook-secret|' 's/^listen: .*/listen: 192.0.2.1:9720/' 's/^mounts: .*/mounts: [oracle-financials, other]/'; do
+    's|./agent.d/webhook-secret|/work/agent.d/webhook-secret|' "s/^listen: .*/listen: ${MONITOR#http://}/"; do
     sed "$edit" good.yaml >agent.yaml
     refused
 done
@@ -62,10 +62,18 @@ not wait $!
 test "$before" = "$(installed)"
 cp good.yaml agent.yaml
 
-# A wrong login is refused, and a new one reaches the service. The daemon does not go on waiting once Vault accepts a secret ID again.
+# A wrong mount or login does not even restart the service. Repeating the script does not lock the role.
 role=auth/approle/role/$S
-echo planned-secret-id >agent.d/secret-id
+started=$(systemctl show --value --property InvocationID $S)
+sed 's/^mounts: .*/mounts: [oracle-financials, other]/' good.yaml >agent.yaml
 refused
+cp good.yaml agent.yaml
+echo wrong >agent.d/secret-id
+for _ in 1 2 3 4 5 6; do refused; done
+test "$started" = "$(systemctl show --value --property InvocationID $S)"
+
+# A new login reaches the service. The daemon does not go on waiting once Vault accepts a secret ID again.
+echo planned-secret-id >agent.d/secret-id
 vault write $role/custom-secret-id secret_id=planned-secret-id
 install_service
 vault write $role/secret-id/destroy secret_id=planned-secret-id
@@ -74,6 +82,23 @@ timeout 30 sh -c "until ls /var/lib/$S/refused-login-*; do sleep 1; done"
 vault write $role/custom-secret-id secret_id=planned-secret-id
 install_service
 timeout 30 sh -c "until curl --silent --fail http://$LISTEN/readyz; do sleep 1; done"
+
+# If the previous login has ended, the script does not call the restored service working.
+vault write $role/secret-id/destroy secret_id=planned-secret-id
+vault write -f -field=secret_id $role/secret-id >agent.d/secret-id
+sed -i 's|/webhook$|/missing|' agent.yaml
+refused
+tail -n 1 out | grep 'watches nothing'
+cp good.yaml agent.yaml
+
+# The variables of a drop-in count, and a CA for Vault that only root can read does not.
+printf '[Service]\nEnvironment=VAULT_ADDR=%s "NO_PROXY=a b"\n' "$VAULT_ADDR" >/etc/systemd/system/$S.service.d/own.conf
+sed -i /address:/d agent.yaml
+install_service
+cp agent.yaml good.yaml
+echo VAULT_CACERT=/root/ca.pem >>agent.d/environment
+refused
+sed -i /VAULT_CACERT/d agent.d/environment
 
 # Another kind of login needs no files of AppRole, and the service loses its copies of them.
 vault token create -field=token -orphan -policy=$S -period=1h >agent.d/token

@@ -37,8 +37,11 @@ tests_are 3 1
 lock_reaches_both
 test "$(got heartbeat)" -gt "$beats"
 
-# From now on, an edit needs no confirmation.
+# From now on, an edit needs no confirmation. That also holds if somebody has copied the service's own paths, and then needs a new login.
+cp /etc/$S/agent.yaml agent.yaml
 echo 'log_level: debug' >>agent.yaml
+vault write auth/approle/role/$S/secret-id/destroy secret_id=@agent.d/secret-id
+vault write -f -field=secret_id auth/approle/role/$S/secret-id >agent.d/secret-id
 install_service
 tests_are 3 1
 touch /work/well
