@@ -25,10 +25,10 @@ func (r *run) howToContinue() error {
 	}
 
 	add("--pod", shownPod(r.Pod))
-	if r.stored || !importer.MayBePassword(r.User) || !strings.ContainsFunc(r.User, unicode.IsDigit) { // Oracle's passwords have a digit
+	if r.stored {
 		add("--user", r.User)
-	}
-	if !r.stored {
+	} else {
+		add("--user", shownUser(r.User))
 		add("--password-file", shownFile(r.PasswordFile))
 		add("--password-set-time", strings.TrimSuffix(r.PasswordSetTime, "T00:00:00Z"))
 		add("--name", r.Name)
@@ -37,7 +37,7 @@ func (r *run) howToContinue() error {
 	}
 	add("--smtp", r.SMTPServer)
 	add("--smtp-tls", r.SMTPTLS)
-	add("--smtp-user", r.SMTPUser)
+	add("--smtp-user", shownUser(r.SMTPUser))
 	add("--smtp-password-file", shownFile(r.SMTPPasswordFile))
 	add("--from", r.From)
 	add("--to", r.To...)
@@ -63,6 +63,14 @@ func (r *run) howToContinue() error {
 func shownPod(text string) string {
 	address, _ := parsePod(text)
 	return strings.TrimPrefix(address, "https://")
+}
+
+// shownUser returns a user name, or "" if it may be a password that was given in its place. Nearly every password has a digit.
+func shownUser(name string) string {
+	if importer.MayBePassword(name) && strings.ContainsFunc(name, unicode.IsDigit) {
+		return ""
+	}
+	return name
 }
 
 // shownFile returns the name of a password's file, or "" if there is no such file. The name may then be the password itself.

@@ -147,34 +147,34 @@ func (r *run) createRole(ctx context.Context) (secretIDLimits, error) {
 
 // saveLogin writes the files with which the agent logs in. The secret ID comes last, because its file shows that the others exist. A new
 // secret ID leaves the role's other ones valid.
-func (r *run) saveLogin(ctx context.Context) (none secretIDLimits, err error) {
+func (r *run) saveLogin(ctx context.Context) (secretIDLimits, error) {
 	if r.VaultCAFile != "" {
 		certificates, err := os.ReadFile(r.VaultCAFile)
 		if err != nil {
-			return none, fmt.Errorf("read Vault's CA: %w", err)
+			return secretIDLimits{}, fmt.Errorf("read Vault's CA: %w", err)
 		}
 		if err := r.save(vaultCAFile, secret.New(string(certificates))); err != nil {
-			return none, err
+			return secretIDLimits{}, err
 		}
 	}
 
 	role, err := r.read(ctx, r.Vault, r.rolePath()+"/role-id")
 	if err != nil {
-		return none, err
+		return secretIDLimits{}, err
 	}
 	roleID, _ := role["role_id"].(string)
 
 	issued, err := r.send(ctx, r.Vault, r.rolePath()+"/secret-id", map[string]any{})
 	if err != nil {
-		return none, vaultError("write "+r.rolePath()+"/secret-id", err)
+		return secretIDLimits{}, vaultError("write "+r.rolePath()+"/secret-id", err)
 	}
 	secretID, _ := issued["secret_id"].(string)
 	if secretID == "" || roleID == "" {
-		return none, errors.New("the role " + r.role() + " has returned no login: check it with vault read " + r.rolePath())
+		return secretIDLimits{}, errors.New("the role " + r.role() + " has returned no login: check it with vault read " + r.rolePath())
 	}
 
 	if err := r.save(roleIDFile, secret.New(roleID)); err != nil {
-		return none, err
+		return secretIDLimits{}, err
 	}
 	return limitsOf(issued, clock.Now()), r.save(secretIDFile, secret.New(secretID))
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -54,6 +55,39 @@ func TestNameOfIntegration(t *testing.T) {
 		got, err := chooseName(c.given, "https://abcd.fa.em2.oraclecloud.com", c.modules, stored)
 		if got != c.want || (err != nil) != (c.want == "") {
 			t.Errorf("for %q and %s, got %q and %v, want %q", c.given, c.modules, got, err, c.want)
+		}
+	}
+}
+
+func TestStoredUserMustBeAbleToLogIn(t *testing.T) {
+	t.Parallel()
+	pair := estate.Status{Username: "INT_A", Standby: &estate.Status{Username: "INT_B", PasswordRefused: true}}
+	for name, c := range map[string]struct {
+		user   string
+		status estate.Status
+		fails  bool
+	}{
+		"a user that works":                {"INT_A", estate.Status{State: account.StateOK}, false},
+		"an unreachable pod":               {"INT_A", estate.Status{State: account.StateUnreachable}, false},
+		"a lock that a directory shows":    {"INT_A", estate.Status{State: account.StateLocked}, true},
+		"a rejected password":              {"INT_A", estate.Status{PasswordRefused: true}, true},
+		"a rejected standby":               {"int_b", pair, true},
+		"the other account of such a pair": {"INT_A", pair, false},
+	} {
+		r := &run{Answers: Answers{User: c.user, Pod: "https://localhost"}}
+		r.keepUser(c.status, nil)
+		if (r.unmet != nil) != c.fails {
+			t.Errorf("%s: got the error %v, want one: %t", name, r.unmet, c.fails)
+		}
+	}
+}
+
+func TestCommandToContinueOmitsMisplacedPasswords(t *testing.T) {
+	t.Parallel()
+	for name, want := range map[string]int{"API_USER": 2, "Int User": 2, "vault01@example.com": 2, "Canary-12345": 0} {
+		r := &run{Answers: Answers{Pod: "localhost", User: name, SMTPUser: name}}
+		if command := r.howToContinue().Error(); strings.Count(command, name) != want {
+			t.Errorf("got %q, want %s in it %d times", command, name, want)
 		}
 	}
 }

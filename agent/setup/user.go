@@ -125,7 +125,7 @@ func (r *run) storeUser(ctx context.Context) error {
 		return nil
 	case twin != nil:
 		return fmt.Errorf("%s is already stored as %s, and two mounts could lock the account, because they do not count each other's failed logins: "+
-			"use another Oracle user for this mount, or delete that integration first", r.User, pathOf(*twin))
+			"keep using that integration, or choose another Oracle user for this mount", r.User, pathOf(*twin))
 	}
 
 	name, err := chooseName(r.Name, r.Pod, r.modules, statuses)
@@ -156,7 +156,8 @@ func (r *run) keepUser(status estate.Status, twin *estate.Status) {
 		r.unmet = fmt.Errorf("%s is stored but cannot log in, and setup never changes a stored password: for the repair, run `%s`", status.Name, show)
 	case twin != nil:
 		r.unmet = fmt.Errorf("%s is also stored as %s, and two mounts could lock the account, because they do not count each other's failed logins: "+
-			"delete the integration that no application reads", r.User, pathOf(*twin))
+			"first move all applications to one integration whose login works, and then delete the other, "+
+			"with force=true if the engine has generated its password", r.User, pathOf(*twin))
 	}
 }
 

@@ -49,7 +49,7 @@ func (r *run) noteVariables() {
 	}
 
 	if names := neededVariables(vault, r.Getenv); len(names) > 0 {
-		r.notef("The agent also needs %s, which this shell has and %s cannot hold. For a service, write each as NAME=VALUE into %s.",
+		r.notef("The agent also needs %s, which this shell has and %s does not. For a service, write each as NAME=VALUE into %s.",
 			prose.And(names), r.ConfigFile, r.file(environmentFile))
 	}
 }

@@ -213,7 +213,7 @@ install_files() {
     done
 
     # The record of sent messages keeps the service from announcing open problems again.
-    if [ ! -e "$state" ]; then
+    if [[ ! -e $state && ! -e /var/lib/private/$name ]]; then
         new_state=true
         [ ! -d "$folder/state" ] || cp -R "$folder/state" "$state"
     fi

@@ -52,6 +52,11 @@ done
 grep restored out
 cp good.yaml agent.yaml
 
+# So do more files than systemd accepts.
+head -c 2000000 /dev/zero | tr '\0' x >agent.d/large
+refused
+rm agent.d/large
+
 # So does an interruption while a receiver does not answer.
 before=$(installed)
 sed -i 's|/webhook$|/slow|' agent.yaml
