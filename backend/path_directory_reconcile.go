@@ -31,9 +31,11 @@ func (b *backend) directoryReconcile(ctx context.Context, req request) (*logical
 	// Apply count_reset first: it drops recorded failed logins, for which the lockout guard could otherwise deny the login below.
 	if directory, found := b.cache.Directory(req.name); found && get(req.fields, "count_reset", false) {
 		policy, _ := b.cache.Policy(store.DefaultPolicyName)
-		if err := b.engine.RecordCountReset(ctx, directory.Entry.Account(), policy); err != nil {
+		done, err := b.engine.RecordCountReset(ctx, directory.Entry.Account(), policy)
+		if err != nil {
 			return nil, err
 		}
+		defer done()
 	}
 
 	// A directory of type identity_domain logs in with a client secret instead of a password, so release is its only valid action.

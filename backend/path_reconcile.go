@@ -138,9 +138,11 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 
 	// Apply count_reset first: it drops recorded failed logins, for which the lockout guard could otherwise deny the login below.
 	if get(req.fields, "count_reset", false) {
-		if err := b.engine.RecordCountReset(ctx, reconciled.Integration.Account(), reconciled.Policy); err != nil {
+		done, err := b.engine.RecordCountReset(ctx, reconciled.Integration.Account(), reconciled.Policy)
+		if err != nil {
 			return nil, err
 		}
+		defer done()
 	}
 	if action == actionRelease {
 		return b.release(ctx, req, snapshot, side)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -250,4 +251,63 @@ func TestCountResetThatComesTooEarlySaysWhenItWorks(t *testing.T) {
 		m.Advance(time.Hour)
 		mounttest.AssertFields(m.T, "the release at that time", m.Put("reconcile/gl", reset).Data, map[string]any{"state": "ok"})
 	})
+}
+
+// A reset of the count ends the hold. A check that waits for the account must not use that to send the rejected password again.
+func TestCountResetLeavesNextLoginToOperator(t *testing.T) {
+	t.Parallel()
+	adopt := map[string]any{"action": "adopt", "password": passwordByHand}
+
+	for name, c := range map[string]struct {
+		user, path string
+		fields     map[string]any
+	}{
+		"adopt":     {mounttest.User, "reconcile/gl", adopt},
+		"release":   {mounttest.User, "reconcile/gl", map[string]any{"action": "release"}},
+		"pod":       {mounttest.User, "release", nil},
+		"directory": {mounttest.AdminUser, "directories/idm/reconcile", adopt},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+				pod := m.Sim.Pod()
+				if c.user == mounttest.AdminUser {
+					m.Put("directories/idm", m.FusionFields(nil))
+					m.Write(map[string]any{"directory": "idm"})
+				}
+				storage := m.WrapStorage(nil)
+				mounttest.Must(t, pod.SetPassword(c.user, passwordByHand))
+				m.Check()
+				m.Advance(2 * time.Hour)
+				pod.ResetLogs()
+
+				// The reset's write takes long enough for a check to start waiting.
+				var check sync.WaitGroup
+				storage.SetHook(mounttest.On(mounttest.Put, "ledger/", func(op *mounttest.Op) error {
+					storage.SetHook(nil)
+					check.Go(func() { m.Check() })
+					time.Sleep(time.Second)
+					return op.Do()
+				}))
+
+				fields := mounttest.Merge(map[string]any{"count_reset": true}, c.fields)
+				if c.path == "release" {
+					fields["server_url"] = m.Sim.URL()
+				}
+				m.Put(c.path, fields)
+				check.Wait()
+
+				logins := pod.Logins(c.user)
+				if adopts := fields["action"] == "adopt"; len(logins) == 0 || logins[0].Accepted != adopts || (!adopts && len(logins) > 1) {
+					t.Errorf("Oracle got another login than the operator's: %v", logins)
+				}
+
+				// The engine's own logins resume.
+				m.Advance(25 * time.Hour)
+				if len(pod.Logins(c.user)) == len(logins) {
+					t.Error("the engine has sent no login for a day")
+				}
+			})
+		})
+	}
 }

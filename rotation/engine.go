@@ -53,7 +53,7 @@ type Engine struct {
 	recheckAndPolicyLocks keylock.Locks[string] // serializes the checks after clients' reports, and calls to Vault's rotation manager
 	closeOracleClient     func()
 
-	runningChecks runningCheckCounter
+	runningChecks runningCounter[string] // the password checks, by integration
 
 	directoriesChanged chan struct{} // signals a change of a directory or of the settings
 
@@ -168,8 +168,9 @@ func (e *Engine) Stop(context.Context) {
 // InvalidateKey invalidates the cached copy of a storage key that another Vault node wrote.
 func (e *Engine) InvalidateKey(_ context.Context, key string) { e.store.InvalidateKey(key) }
 
-// RecordCountReset records an operator's statement that Oracle has reset a user's count of failed logins.
-func (e *Engine) RecordCountReset(ctx context.Context, user account.ID, policy account.Policy) error {
+// RecordCountReset records an operator's statement that Oracle has reset a user's count of failed logins. Unless it fails, the caller must
+// call done after the operator's login; see [Verifier.RecordCountReset].
+func (e *Engine) RecordCountReset(ctx context.Context, user account.ID, policy account.Policy) (done func(), err error) {
 	return e.verifier.RecordCountReset(ctx, user, policy)
 }
 

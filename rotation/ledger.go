@@ -81,7 +81,19 @@ func (v *Verifier) RecordUnverifiedPassword(ctx context.Context, user account.ID
 }
 
 // RecordCountReset records an operator's statement that Oracle has reset a user's count of failed logins.
-func (v *Verifier) RecordCountReset(ctx context.Context, user account.ID, policy account.Policy) error {
+//
+// The reset also ends the user's hold, so a check could send the rejected password before the operator's login has tested the right one.
+// Verify therefore lets only operators log in until done is called. After an error, done is nil.
+func (v *Verifier) RecordCountReset(ctx context.Context, user account.ID, policy account.Policy) (done func(), err error) {
+	done = v.countResets.begin(user)
+	if err := v.storeCountReset(ctx, user, policy); err != nil {
+		done()
+		return nil, err
+	}
+	return done, nil
+}
+
+func (v *Verifier) storeCountReset(ctx context.Context, user account.ID, policy account.Policy) error {
 	if err := v.store.DeleteLedgerIfDamaged(ctx, user); err != nil {
 		return err
 	}

@@ -26,6 +26,8 @@ type Verifier struct {
 	store  *store.Store
 	locks  keylock.Locks[account.ID]
 
+	countResets runningCounter[account.ID] // the operators' requests that reset a count and then log in
+
 	mu              sync.Mutex
 	countResetTimes map[account.ID]time.Time // when an operator last confirmed that Oracle counts from 0
 }
@@ -54,6 +56,9 @@ func (v *Verifier) Verify(
 
 	if time.Until(deadline) < jobs.SaveTimeout { // the wait for the lock has left too little time even for storage
 		return outOfTime(), nil
+	}
+	if by != lockout.ByOperator && v.countResets.has(user) { // the next login is the operator's
+		return account.Verification{Decision: lockout.Decision{Denial: lockout.DenyInFlight, Until: clock.Now()}}, nil
 	}
 
 	a, err := prepare(ctx)

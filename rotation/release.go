@@ -291,9 +291,11 @@ func (e *Engine) releaseAccount(ctx context.Context, owner account.PasswordOwner
 		return lockout.Decision{}, err
 	}
 	if o.CountReset {
-		if err := e.verifier.RecordCountReset(ctx, s.Integration.Account(), s.Policy); err != nil {
+		done, err := e.verifier.RecordCountReset(ctx, s.Integration.Account(), s.Policy)
+		if err != nil {
 			return lockout.Decision{}, err
 		}
+		defer done()
 	}
 
 	side := account.SideCurrent
