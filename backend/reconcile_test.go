@@ -2,6 +2,7 @@ package backend_test
 
 import (
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 	"sync"
@@ -253,61 +254,80 @@ func TestCountResetThatComesTooEarlySaysWhenItWorks(t *testing.T) {
 	})
 }
 
-// A reset of the count ends the hold. A check that waits for the account must not use that to send the rejected password again.
+// A reset of the count ends the hold. The engine must not use that to send a rejected password before the operator's login.
 func TestCountResetLeavesNextLoginToOperator(t *testing.T) {
 	t.Parallel()
-	adopt := map[string]any{"action": "adopt", "password": passwordByHand}
+	addStandby := func(m *mounttest.Mount) {
+		m.Put("directories/idm", m.FusionFields(nil))
+		m.Write(map[string]any{"directory": "idm", "standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword})
+	}
+	loseRotationReply := func(m *mounttest.Mount) {
+		mounttest.Must(m.T, m.Sim.Pod().SetIdentityAdmin(mounttest.User, true))
+		m.Write(map[string]any{"self_managed": true, "accept_broad_privilege": true})
+		mounttest.Must(m.T, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultLostReply, Method: http.MethodPatch, Count: 1}))
+		m.Put("rotate/gl", map[string]any{"force": true})
+	}
 
+	adopt := map[string]any{"action": "adopt", "password": passwordByHand}
+	adoptStandby := map[string]any{"action": "adopt", "password": passwordByHand, "account": "standby"}
 	for name, c := range map[string]struct {
+		prepare    func(*mounttest.Mount)
 		user, path string
 		fields     map[string]any
+		refusals   int // a release sends the old password itself
 	}{
-		"adopt":     {mounttest.User, "reconcile/gl", adopt},
-		"release":   {mounttest.User, "reconcile/gl", map[string]any{"action": "release"}},
-		"pod":       {mounttest.User, "release", nil},
-		"directory": {mounttest.AdminUser, "directories/idm/reconcile", adopt},
+		"adopt":               {nil, mounttest.User, "reconcile/gl", adopt, 0},
+		"release":             {nil, mounttest.User, "reconcile/gl", map[string]any{"action": "release"}, 1},
+		"pod":                 {nil, mounttest.User, "release", nil, 1},
+		"standby":             {addStandby, mounttest.StandbyUser, "reconcile/gl", adoptStandby, 0},
+		"directory":           {addStandby, mounttest.AdminUser, "directories/idm/reconcile", adopt, 0},
+		"unfinished rotation": {loseRotationReply, mounttest.User, "reconcile/gl", adopt, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 				pod := m.Sim.Pod()
-				if c.user == mounttest.AdminUser {
-					m.Put("directories/idm", m.FusionFields(nil))
-					m.Write(map[string]any{"directory": "idm"})
-				}
 				storage := m.WrapStorage(nil)
+				if c.prepare != nil {
+					c.prepare(m)
+				}
 				mounttest.Must(t, pod.SetPassword(c.user, passwordByHand))
 				m.Check()
 				m.Advance(2 * time.Hour)
 				pod.ResetLogs()
 
-				// The reset's write takes long enough for a check to start waiting.
-				var check sync.WaitGroup
-				storage.SetHook(mounttest.On(mounttest.Put, "ledger/", func(op *mounttest.Op) error {
-					storage.SetHook(nil)
-					check.Go(func() { m.Check() })
-					time.Sleep(time.Second)
-					return op.Do()
-				}))
-
 				fields := mounttest.Merge(map[string]any{"count_reset": true}, c.fields)
 				if c.path == "release" {
 					fields["server_url"] = m.Sim.URL()
 				}
-				m.Put(c.path, fields)
-				check.Wait()
+				putDuringCheck(m, storage, c.path, fields)
 
 				logins := pod.Logins(c.user)
-				if adopts := fields["action"] == "adopt"; len(logins) == 0 || logins[0].Accepted != adopts || (!adopts && len(logins) > 1) {
-					t.Errorf("Oracle got another login than the operator's: %v", logins)
+				refused := slices.DeleteFunc(slices.Clone(logins), func(l oraclesim.Login) bool { return l.Accepted })
+				if len(logins) == 0 || len(refused) != c.refusals {
+					t.Errorf("the logins are %v, want the operator's, and %d refused", logins, c.refusals)
 				}
 
-				// The engine's own logins resume.
 				m.Advance(25 * time.Hour)
 				if len(pod.Logins(c.user)) == len(logins) {
-					t.Error("the engine has sent no login for a day")
+					t.Error("the engine has sent no login for a day after the request")
 				}
 			})
 		})
 	}
+}
+
+// putDuringCheck makes a request, and lets a check of gl begin while that request first writes a count of failed logins.
+func putDuringCheck(m *mounttest.Mount, storage *mounttest.Storage, path string, fields map[string]any) {
+	m.T.Helper()
+	var check sync.WaitGroup
+	storage.SetHook(mounttest.On(mounttest.Put, "ledger/", func(op *mounttest.Op) error {
+		storage.SetHook(nil)
+		check.Go(func() { m.Check() })
+		m.Advance(time.Second) // the check has ended, or waits for the account
+		return op.Do()
+	}))
+
+	m.Put(path, fields)
+	check.Wait()
 }

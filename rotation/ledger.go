@@ -82,8 +82,8 @@ func (v *Verifier) RecordUnverifiedPassword(ctx context.Context, user account.ID
 
 // RecordCountReset records an operator's statement that Oracle has reset a user's count of failed logins.
 //
-// The reset also ends the user's hold, so a check could send the rejected password before the operator's login has tested the right one.
-// Verify therefore lets only operators log in until done is called. After an error, done is nil.
+// The reset also ends the user's hold, so the engine could send a rejected password before the operator has tested the right one. Until
+// done is called, the engine therefore neither checks that user's password nor rotates it. After an error, done is nil.
 func (v *Verifier) RecordCountReset(ctx context.Context, user account.ID, policy account.Policy) (done func(), err error) {
 	done = v.countResets.begin(user)
 	if err := v.storeCountReset(ctx, user, policy); err != nil {
@@ -93,6 +93,12 @@ func (v *Verifier) RecordCountReset(ctx context.Context, user account.ID, policy
 	return done, nil
 }
 
+// yieldsToCountReset reports whether a login must be left out, because an operator has just reset the user's count and logs in next.
+func (v *Verifier) yieldsToCountReset(user account.ID, by lockout.Initiator) bool {
+	return by != lockout.ByOperator && v.countResets.has(user)
+}
+
+// storeCountReset applies the reset to the user's ledger, which it first deletes if it is damaged.
 func (v *Verifier) storeCountReset(ctx context.Context, user account.ID, policy account.Policy) error {
 	if err := v.store.DeleteLedgerIfDamaged(ctx, user); err != nil {
 		return err

@@ -57,7 +57,7 @@ func (v *Verifier) Verify(
 	if time.Until(deadline) < jobs.SaveTimeout { // the wait for the lock has left too little time even for storage
 		return outOfTime(), nil
 	}
-	if by != lockout.ByOperator && v.countResets.has(user) { // the next login is the operator's
+	if v.yieldsToCountReset(user, by) {
 		return account.Verification{Decision: lockout.Decision{Denial: lockout.DenyInFlight, Until: clock.Now()}}, nil
 	}
 

@@ -38,7 +38,7 @@ type RotateOptions struct {
 // Rotate changes the password of an integration or directory, or continues an unfinished rotation. Work that remains when ctx ends
 // is resumed later. An error means that storage failed or that the rotation did not start.
 func (r *Rotator) Rotate(ctx context.Context, owner account.PasswordOwner, o RotateOptions) (Outcome, error) {
-	return r.runWithLockedCredential(ctx, owner, account.SideStandby, func(cred account.Credential) (Outcome, error) {
+	return r.runRotation(ctx, owner, o.By, func(cred account.Credential) (Outcome, error) {
 		if o.Precondition != nil {
 			if err := o.Precondition(cred); err != nil {
 				return Outcome{}, err

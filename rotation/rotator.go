@@ -46,6 +46,25 @@ func (r *Rotator) Running(owner account.PasswordOwner) bool {
 	return running
 }
 
+// runRotation is runWithLockedCredential for the account that a rotation changes. It returns ErrRunning if the next login of that account
+// belongs to an operator who has just reset its count.
+func (r *Rotator) runRotation(
+	ctx context.Context, owner account.PasswordOwner, by lockout.Initiator, work func(cred account.Credential) (Outcome, error),
+) (Outcome, error) {
+	s, _ := r.cache.Snapshot(owner.Name)
+	user := s.AccountToRotate().Integration.Account()
+	if owner.Kind == account.OwnerDirectory {
+		directory, _ := r.cache.Directory(owner.Name)
+		user = directory.Entry.Account()
+	}
+
+	// Ask before the rotation counts as running, which would make the operator's request fail.
+	if r.verifier.yieldsToCountReset(user, by) {
+		return Outcome{}, ErrRunning
+	}
+	return r.runWithLockedCredential(ctx, owner, account.SideStandby, work)
+}
+
 // runWithLockedCredential loads the credential of an integration or directory and passes it to work. While work runs, other rotations
 // of that entry fail with ErrRunning, and other logins to the account selected by side have to wait.
 func (r *Rotator) runWithLockedCredential(

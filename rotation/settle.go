@@ -14,7 +14,7 @@ import (
 
 // Resume continues an unfinished rotation, which another process may have started.
 func (r *Rotator) Resume(ctx context.Context, owner account.PasswordOwner, o RotateOptions) (Outcome, error) {
-	return r.runWithLockedCredential(ctx, owner, account.SideStandby, func(cred account.Credential) (Outcome, error) {
+	return r.runRotation(ctx, owner, o.By, func(cred account.Credential) (Outcome, error) {
 		return r.resume(ctx, cred, o)
 	})
 }
