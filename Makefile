@@ -99,12 +99,11 @@ CONCURRENT = ./backend ./rotation/... ./oracle ./client ./internal/memnet ./inte
 SEARCHES = ./test/sim/proxies ./test/sim/sequences
 
 # With -short, the searches play fewer cases. In the smoke tests, the plugin and the agent are built with the race detector too.
-# Tests in fake time need -cpu 1, or the race detector can crash; see "Test tiers" in docs/contributors/testing.md.
 .PHONY: race
 race: export CGO_ENABLED = 1
 race: ## Run the concurrent packages, the searches and the main job on a real Vault with the race detector
-	scripts/tool.sh cc -- go test -vet=off -race -cpu 1 -timeout 30m $(CONCURRENT)
-	SEEDS=60 go test -vet=off -race -cpu 1 -tags sim -short -timeout 30m $(SEARCHES)
+	scripts/tool.sh cc -- go test -vet=off -race -timeout 30m $(CONCURRENT)
+	SEEDS=60 go test -vet=off -race -tags sim -short -timeout 30m $(SEARCHES)
 	scripts/tool.sh vault -- go test -vet=off -race -tags e2e -count=1 -run '^TestSmoke' $(filter ./test/e2e/%,$(SMOKE))
 
 # docs/agent.md uses three of them.

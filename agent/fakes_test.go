@@ -24,7 +24,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
-	"vault-plugin-secrets-oracle-financials/internal/clock/clocktest"
 	"vault-plugin-secrets-oracle-financials/test/testenv"
 )
 
@@ -174,7 +173,7 @@ func (v *fakeVault) request(ctx context.Context, path string, answer func(*mount
 	}
 
 	select {
-	case <-clocktest.After(slow):
+	case <-time.After(slow):
 	case <-ctx.Done():
 		return ctx.Err()
 	}

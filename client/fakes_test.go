@@ -14,7 +14,6 @@ import (
 	"github.com/hashicorp/vault/api"
 
 	"vault-plugin-secrets-oracle-financials/client"
-	"vault-plugin-secrets-oracle-financials/internal/clock/clocktest"
 )
 
 const (
@@ -85,7 +84,7 @@ func (v *passwordVault) ReadWithContext(ctx context.Context, path string) (*api.
 	}
 
 	select {
-	case <-clocktest.After(delay):
+	case <-time.After(delay):
 	case <-ctx.Done():
 		return nil, context.Cause(ctx)
 	}
@@ -144,7 +143,7 @@ func (o *passwordPod) RoundTrip(r *http.Request) (*http.Response, error) {
 	}()
 
 	select {
-	case <-clocktest.After(o.delay):
+	case <-time.After(o.delay):
 	case <-r.Context().Done():
 		return nil, r.Context().Err()
 	}

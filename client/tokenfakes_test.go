@@ -15,7 +15,6 @@ import (
 	"github.com/hashicorp/vault/api"
 
 	"vault-plugin-secrets-oracle-financials/client"
-	"vault-plugin-secrets-oracle-financials/internal/clock/clocktest"
 )
 
 const (
@@ -67,7 +66,7 @@ func (s *tokenVault) ReadWithDataWithContext(ctx context.Context, path string, a
 	s.mu.Unlock()
 	defer s.set(func(s *tokenVault) { s.inFlight-- })
 	select {
-	case <-clocktest.After(delay):
+	case <-time.After(delay):
 	case <-ctx.Done():
 		return nil, context.Cause(ctx)
 	}
@@ -148,7 +147,7 @@ func (g *tokenPod) RoundTrip(r *http.Request) (*http.Response, error) {
 	status := g.authenticate(r)
 	defer g.set(func(g *tokenPod) { g.inFlight-- })
 	select {
-	case <-clocktest.After(g.delay):
+	case <-time.After(g.delay):
 	case <-r.Context().Done():
 		return nil, r.Context().Err()
 	}

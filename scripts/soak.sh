@@ -66,8 +66,8 @@ go_test() {
     scripts/tool.sh vault -- go test -vet=off -tags sim,e2e -count=1 -timeout "$hang_limit" "$@"
 }
 
-# race_test ARGS... passes -cpu 1 for the same reason as make race. The full pace is left to the other parts, where it costs far less.
-race_test() { scripts/tool.sh cc jq >/dev/null && CGO_ENABLED=1 FULL_PACE='' go_test -race -cpu 1 "$@"; }
+# race_test ARGS... runs go test with the race detector. The full pace is left to the other parts, where it costs far less.
+race_test() { scripts/tool.sh cc jq >/dev/null && CGO_ENABLED=1 FULL_PACE='' go_test -race "$@"; }
 
 tagged_packages() {
     grep -rlE --include='*_test.go' '^//go:build (sim|e2e)' ./agent ./backend ./cmd ./oracle ./podtest ./rotation ./test/e2e ./test/sim |

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
-	"vault-plugin-secrets-oracle-financials/internal/clock/clocktest"
 	"vault-plugin-secrets-oracle-financials/rotation/sweep"
 )
 
@@ -74,7 +73,7 @@ func (w *fakeWork) RunJob(ctx context.Context, name string, permit sweep.Permit)
 	takes := w.latency[host]
 	w.mu.Unlock()
 	select {
-	case <-clocktest.After(takes):
+	case <-time.After(takes):
 	case <-ctx.Done():
 	}
 

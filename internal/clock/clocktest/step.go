@@ -1,3 +1,4 @@
+// Package clocktest simulates steps of the wall clock.
 package clocktest
 
 import (
