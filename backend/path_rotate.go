@@ -36,9 +36,10 @@ func pathRotate(b *backend) *framework.Path {
 		},
 		HelpSynopsis: "Rotate the password now: generate it, set it in Oracle, verify it, and serve it.",
 		HelpDescription: `
-The engine stores the new password before it sends it to Oracle. creds/ never waits, and
-returns the new password as soon as a login has verified it. For a single account that was
-rotated before, it does so as soon as Oracle has confirmed the change.
+The engine stores the new password before it sends it to Oracle. creds/ returns the new password
+as soon as a login has verified it. For a single account that was rotated before, it does so as
+soon as Oracle has confirmed the change. While it is unknown whether Oracle has changed a single
+account's password, a read of creds/ waits for up to ten seconds, and then returns 503.
 
 The response is the status, without the password. It has rotated=true if the rotation has
 finished, or else a warning that says why not. An unfinished rotation continues in the

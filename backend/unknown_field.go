@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
 
+	"vault-plugin-secrets-oracle-financials/internal/input"
 	"vault-plugin-secrets-oracle-financials/internal/prose"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
@@ -23,8 +24,8 @@ func checkNoIgnoredFields(path *framework.Path, req *logical.Request) error {
 	for name, value := range req.Data {
 		harmless := name == "force" || (name == "dry_run" && fmt.Sprint(value) == "false")
 		if req.Operation == logical.DeleteOperation && !harmless {
-			return usererror.New(usererror.UnknownField, "unknown field; nothing was deleted, because a deletion has no dry run and "+
-				"takes no field but force: omit the others")
+			return usererror.New(usererror.UnknownField, "%s; nothing was deleted, because a deletion has no dry run and "+
+				"takes no field but force: omit the others", unknownFieldText([]string{name}))
 		}
 	}
 	return nil
@@ -32,15 +33,15 @@ func checkNoIgnoredFields(path *framework.Path, req *logical.Request) error {
 
 // checkFieldNames returns an error that lists the fields of a path, if a write has any other.
 //
-// In "vault write … hunter2=" the name is the secret, and Vault's audit log has errors in clear text. So the error never repeats an unknown
-// name. It lists the request's valid names instead, and the caller finds the unknown one by elimination.
+// In "vault write … hunter2=" the name is the secret, and Vault's audit log has errors in clear text. So the error repeats only a
+// harmless name. For any other it lists the request's valid names, and the caller finds the unknown one by elimination.
 func checkFieldNames(path *framework.Path, sent map[string]any) error {
 	if isJSONParsedAsForm(sent) {
 		return usererror.BadRequest("the body is JSON, but was read as a form, because there is text before its first brace: " +
 			"remove that text, save the file as UTF-8 without a byte-order mark, and send it again")
 	}
 
-	var valid []string
+	var valid, unknown []string
 	for _, name := range slices.Sorted(maps.Keys(sent)) {
 		switch {
 		case accepts(path, name):
@@ -48,20 +49,34 @@ func checkFieldNames(path *framework.Path, sent map[string]any) error {
 		case isAPIToken(path, name):
 			return usererror.New(usererror.UnknownField, "unknown field; omit the API token, because Fusion's REST API takes a user name "+
 				"and password, and a signer gets tokens from the identity domain. This path accepts %s", fieldList(path))
+		default:
+			unknown = append(unknown, name)
 		}
 	}
-	if len(valid) == len(sent) {
+	if len(unknown) == 0 {
 		return nil
 	}
 
-	text := "unknown field; its name is not repeated here, because it could be a misplaced secret."
-	if len(valid) > 0 {
-		text += " It is not " + prose.Or(valid) + "."
+	text := unknownFieldText(unknown) + "."
+	if !slices.ContainsFunc(unknown, input.HarmlessName) {
+		text = "unknown field; its name is not repeated here, because it could be a misplaced secret."
+		if len(valid) > 0 {
+			text += " It is not " + prose.Or(valid) + "."
+		}
 	}
 	if strings.Trim(path.Pattern, "^$") == "config" { // most secrets engines take their login here
 		text += " An Oracle user is stored at integrations/NAME."
 	}
 	return usererror.New(usererror.UnknownField, "%s This path accepts %s", text, fieldList(path))
+}
+
+// unknownFieldText returns the beginning of the error about unknown fields, with those of their names that are harmless.
+func unknownFieldText(names []string) string {
+	names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !input.HarmlessName(name) })
+	if len(names) > 1 {
+		return "unknown fields " + usererror.SomeOf(names)
+	}
+	return strings.TrimSpace("unknown field " + usererror.SomeOf(names))
 }
 
 // withoutIgnorableFields returns a write's data without the unknown fields that can safely be ignored. These are empty lists and a field

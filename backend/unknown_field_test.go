@@ -26,8 +26,12 @@ func TestUnknownFieldGetsTheValidOnes(t *testing.T) {
 	} {
 		text := m.RefusedAs(usererror.UnknownField, logical.UpdateOperation, tt.path, map[string]any{tt.sent: "x"})
 
-		if _, valid, _ := strings.Cut(text, "This path accepts"); !strings.Contains(valid, tt.want) || strings.Contains(text, tt.sent) {
-			t.Errorf("%s %s: got %q, want a list with %q, and not the unknown name", tt.path, tt.sent, text, tt.want)
+		cause, valid, _ := strings.Cut(text, "This path accepts")
+		if !strings.Contains(valid, tt.want) {
+			t.Errorf("%s %s: got %q, want a list with %q", tt.path, tt.sent, text, tt.want)
+		}
+		if !strings.Contains(cause, tt.sent) && tt.sent != "api_token" {
+			t.Errorf("%s %s: got %q, want the unknown name", tt.path, tt.sent, text)
 		}
 	}
 }
@@ -42,12 +46,26 @@ func TestLoginAtConfigIsSentToIntegrations(t *testing.T) {
 func TestUnknownFieldThatMayBeSecretIsNotNamed(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
-	for _, secret := range []string{mounttest.Canary, "Password1", "passw0rd", "password!", "correct_horse", "user\n"} {
+	for _, secret := range []string{mounttest.Canary, "Password1", "passw0rd", "password!", strings.Repeat("a", 65), "user\n"} {
 		text := m.RefusedAs(usererror.UnknownField, logical.UpdateOperation, "integrations/gl", map[string]any{secret: "", "server_url": ""})
 
 		if strings.Contains(text, secret) || !strings.Contains(text, "It is not server_url.") {
 			t.Errorf("%q: got %q, want only the names of the other fields", secret, text)
 		}
+	}
+}
+
+func TestOnlyHarmlessUnknownFieldsAreNamed(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewMount(t)
+	sent := map[string]any{"rotation_policy": "x", mounttest.Canary: "x", "check-period": "x"}
+
+	text := m.RefusedAs(usererror.UnknownField, logical.UpdateOperation, "policies/p", sent, "rotation_policy", "check-period")
+	text += m.RefusedAs(usererror.UnknownField, logical.DeleteOperation, "policies/p", map[string]any{"forse": true}, "forse")
+	text += m.RefusedAs(usererror.UnknownField, logical.DeleteOperation, "policies/p", map[string]any{mounttest.Canary: true})
+
+	if strings.Contains(text, mounttest.Canary) {
+		t.Errorf("got %q, want no name that may be a secret", text)
 	}
 }
 

@@ -130,7 +130,7 @@ func ResourceName(probe string) string {
 func Privilege(resource string) string {
 	return map[string]string{
 		"ledgersLOV":          "FUN_GET_ENTERPRISE_STRUCTURES_REST_SERVICE_PRIV",
-		"invoices":            "AP_VIEW_PAYABLES_INVOICE_PRIV",
+		"invoices":            "AP_INV_CREATE_WEB_SERVICE_PRIV",
 		"receivablesInvoices": "AR_CREATE_RECEIVABLES_INVOICE_PRIV",
 		"fixedAssetBooksLOV":  "FA_VIEW_FIXED_ASSET_BOOKS_PRIV",
 		"cashBankAccounts":    "CE_MANAGE_BANK_ACCOUNT_PRIV",

@@ -11,8 +11,8 @@ import (
 // out, so one cause shows in one integration after another.
 
 const (
-	// CauseWindow is the time within which two problems with the same reason must begin to count as having one cause. It is the default
-	// period of checks.
+	// CauseWindow is the time within which two problems with the same reason must begin to count as having one cause. It covers the
+	// checks of a policy whose check_period is an hour or less.
 	CauseWindow = time.Hour
 
 	// MinProblemsPerCause is the smallest number of similar problems that count as having one cause, because two may be a coincidence. It

@@ -16,6 +16,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/internal/input"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
@@ -136,7 +137,11 @@ func (o Options) validate() error {
 	}
 
 	for _, name := range slices.AppendSeq(slices.Collect(maps.Keys(o.DefaultsByField)), maps.Keys(o.LabelsByField)) {
-		if !slices.Contains(names, name) {
+		switch {
+		case slices.Contains(names, name):
+		case input.HarmlessName(name):
+			return fmt.Errorf("--set or --map has the unknown field %s: use one of %s", name, strings.Join(names, ", "))
+		default:
 			return fmt.Errorf("--set or --map has an unknown field before the equals sign: use one of %s", strings.Join(names, ", "))
 		}
 	}

@@ -29,9 +29,10 @@ func proxyCommand(s *settings) *cobra.Command {
 		Use:   "proxy NAME",
 		Short: "Forward requests to Oracle with the integration's current credential",
 		Long: `Forwards every request to the integration's Oracle server, and replaces its Authorization header
-with the integration's current credential. That is an access token if the integration has a signer,
-and otherwise its user name and password. An application that supports only a user name and a
-password thus keeps working if Oracle ends password logins. You change only its server URL.
+with the integration's current credential. That is an access token if the integration has a signer
+or a client secret, and otherwise its user name and password. An application that supports only a
+user name and a password thus keeps working if Oracle ends password logins. You change only its
+server URL.
 
 Everyone who can connect to the proxy acts as the integration user, so by default the proxy listens
 on this machine only. With --login connector, clients must send the user name and password that

@@ -1,6 +1,7 @@
 package input
 
 import (
+	"regexp"
 	"strings"
 	"unicode"
 )
@@ -21,3 +22,9 @@ func ResemblesWeakPassword(text string) bool {
 func ResemblesPassword(text string) bool {
 	return ResemblesWeakPassword(text) && strings.ContainsFunc(text, unicode.IsUpper)
 }
+
+var harmlessName = regexp.MustCompile(`^[a-z_-]{1,64}$`)
+
+// HarmlessName reports whether an error may repeat the name of an unknown field. A password that Oracle accepts, or a client secret, has a
+// digit or a capital.
+func HarmlessName(name string) bool { return harmlessName.MatchString(name) }
