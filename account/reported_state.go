@@ -120,6 +120,7 @@ func changesAt(s Snapshot, v Verdict, now time.Time) time.Time {
 		s.DirectoryPasswordExpiry.WarnFrom,
 		s.Ledger.UnlockDelayEnds(s.Policy.Limits), // the advice changes then
 		s.Integration.Rotation.unconfirmedWarnFrom(),
+		s.Integration.Rotation.unsettledFrom(),
 	}
 	instants = append(instants, s.tokenVerdictChangeTimes()...)
 	if s.Standby != nil {

@@ -72,6 +72,18 @@ func (r RotationStatus) unconfirmedWarnFrom() time.Time {
 	return clock.Earlier(sent.Add(confirmTimeout), r.SendDeadline) // when an answer is lost, SendDeadline is moved to that moment
 }
 
+// settleTimeout is how long after the deadline of a password change its outcome may be unknown before the status is critical.
+const settleTimeout = time.Minute
+
+// unsettledFrom returns when the unknown outcome of a single account's password change becomes critical, or zero if no outcome is unknown.
+// Applications get no password until then and afterwards. The time needs no stored failure, because no sweep may run, or storage may be full.
+func (r RotationStatus) unsettledFrom() time.Time {
+	if r.Phase != PhaseSent || r.Pair {
+		return time.Time{}
+	}
+	return r.SendDeadline.Add(settleTimeout)
+}
+
 // confirmationOverdue reports whether the outcome of a single account's password change has been unknown for confirmTimeout.
 func (r RotationStatus) confirmationOverdue(now time.Time) bool {
 	return reached(r.unconfirmedWarnFrom(), now)

@@ -140,7 +140,7 @@ func unverifiedRotation(s Snapshot, record Record, now time.Time) (Verdict, bool
 		return v, r.Phase == PhaseUnverified && !unreachable
 	case r.Propagating(): // The pod gets time to accept the new password. If that takes too long, warningsDespitePause reports it.
 		return Verdict{}, false
-	case r.Phase == PhaseSent && r.SettleBackoff.Failures > 0:
+	case r.Phase == PhaseSent && r.SettleBackoff.Failures > 0, reached(r.unsettledFrom(), now):
 		return Verdict{Reason: ReasonUnsettled, Confidence: Inferred}, true
 	}
 

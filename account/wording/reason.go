@@ -32,9 +32,9 @@ func (t messageInput) impactText() string {
 		return "Applications get no credential."
 	case account.ReasonLoginRefused, account.ReasonWrongPassword:
 		return "Applications probably cannot log in."
-	case account.ReasonUnlockedWaiting, account.ReasonUnresolved, account.ReasonUnsettled:
+	case account.ReasonUnlockedWaiting, account.ReasonUnresolved:
 		return "Applications may be unable to log in."
-	case account.ReasonUnverified, account.ReasonUnconfirmed:
+	case account.ReasonUnverified, account.ReasonUnconfirmed, account.ReasonUnsettled:
 		return t.unverifiedRotationEffect()
 	case account.ReasonNeverChecked, account.ReasonStorageFailing, account.ReasonHostNotAllowed, account.ReasonBlockedByFirewall,
 		account.ReasonRequestForbidden, account.ReasonNoOracleAPI, account.ReasonTLSFailure, account.ReasonLoginsHeld:

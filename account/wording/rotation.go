@@ -63,10 +63,22 @@ func (t messageInput) rotationUnverified() diagnosis {
 	return t.withStandbyRepairFirst(d.do(step, targetOf(rotating).release()))
 }
 
+// rotationUnsettled returns the diagnosis for a single account whose password has been unknown for too long. Its step depends on what keeps
+// the engine from finding out.
 func (t messageInput) rotationUnsettled() diagnosis {
-	return because(fmt.Sprintf("The request to set a new password for %s was not confirmed, and no login could tell yet which one is valid.",
-		t.Integration.Username)).
-		do("Check whether the pod is up and the account is unlocked.", t.target().release()).
+	release := t.target().release()
+	if t.StorageFailing {
+		return because(fmt.Sprintf("The outcome of a rotation of %s is not stored.", t.Integration.Username)).
+			do("Repair Vault's storage, whose fault is in Vault's log, and then release the hold.", release)
+	}
+
+	unconfirmed := fmt.Sprintf("The request to set a new password for %s was not confirmed", t.Integration.Username)
+	if t.Integration.Rotation.SettleBackoff.Failures == 0 {
+		return because(unconfirmed+", and no sweep has found out yet which one is valid.").
+			do("Release the hold, which finds out at once.", release)
+	}
+	return because(unconfirmed+", and no login could tell yet which one is valid.").
+		do("Check whether the pod is up and the account is unlocked.", release).
 		note(rotationResumeTimeText(t.Snapshot, t.now))
 }
 
@@ -76,7 +88,7 @@ func (t messageInput) rotationUnconfirmed() diagnosis {
 	}
 	return because(fmt.Sprintf("A rotation of %s has begun, and it is not known yet whether Oracle has set the new password.",
 		t.AccountToRotate().Integration.Username)).
-		do(fmt.Sprintf("The engine finds out by itself, after %s at the latest.", clock.Stamp(t.RotationResumesAt(t.now))), action{})
+		do(fmt.Sprintf("The first sweep after %s finds out.", clock.Stamp(t.RotationResumesAt(t.now))), action{})
 }
 
 // scheduledRotationFailed returns the diagnosis for scheduled rotations that have failed, with the time of the next one if there is any.
