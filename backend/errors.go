@@ -32,6 +32,7 @@ func errorResponse(mount shell.Mount, err error) (*logical.Response, error) {
 			"code":      string(user.Code),
 			"throttled": user.Throttled,
 			"failure":   user.Failure,
+			"denial":    user.Denial,
 		}
 		return response, nil
 	case errors.As(err, &user):
@@ -87,5 +88,6 @@ func notRotatedError(owner account.PasswordOwner, s account.Snapshot, outcome ro
 		Text:      "nothing was rotated: " + words,
 		Throttled: outcome.Throttled,
 		Failure:   string(outcome.Failure),
+		Denial:    string(outcome.Denial),
 	}
 }

@@ -89,6 +89,7 @@ func (b *backend) checkNow(ctx context.Context, req request, check rotation.Chec
 
 	// The status alone does not show whether this check produced it, so warn if the check had no result or was refused.
 	snapshot, _ := b.cache.Snapshot(req.name)
+	markDenied(answer, decision.Denial)
 	if why := noResultText(snapshot, check.SideToRelease, decision, began); why != "" {
 		markCheckInconclusive(answer, why)
 	} else if by == lockout.ByOperator && snapshot.LastLoginRefused(check.SideToRelease) {
@@ -123,6 +124,11 @@ func markCheckInconclusive(answer *logical.Response, why string) {
 	answer.AddWarning(why)
 }
 
+// markDenied sets the field denial in the response, if the lockout guard has denied the request's login.
+func markDenied(answer *logical.Response, denial lockout.Denial) {
+	addTexts(answer.Data, map[string]string{"denial": string(denial)})
+}
+
 // resumeRotation continues an unfinished rotation and returns the status. It runs instead of a requested check, because the rotation verifies
 // the password anyway.
 func (b *backend) resumeRotation(ctx context.Context, req request, by lockout.Initiator) (*logical.Response, error) {
@@ -134,6 +140,7 @@ func (b *backend) resumeRotation(ctx context.Context, req request, by lockout.In
 	answer, statusErr := b.statusOf(req)
 	if statusErr == nil && (err != nil || outcome.Failure != account.NoFailure) {
 		decision := lockout.Decision{Denial: cmp.Or(outcome.Denial, lockout.DenyRotationUnderWay), Until: outcome.RetryAt}
+		markDenied(answer, decision.Denial)
 		markCheckInconclusive(answer, "no check was made: "+wording.DenialTextFor(owner, decision, ""))
 	}
 	return answer, statusErr

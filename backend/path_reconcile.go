@@ -196,7 +196,7 @@ func dryRunRelease(f fields, snapshot account.Snapshot, side account.Side) error
 
 	if decision := snapshot.AllowRelease(get(f, "count_reset", false), clock.Now()); decision.Denial != lockout.Allowed {
 		owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: snapshot.Integration.Name}
-		return usererror.New(usererror.LoginHeld, "no login would be sent: %s", wording.DenialTextFor(owner, decision, side))
+		return usererror.LoginDenied(decision.Denial, "no login would be sent: %s", wording.DenialTextFor(owner, decision, side))
 	}
 	return nil
 }
@@ -243,9 +243,9 @@ func reconcileError(result rotation.ReconcileResult, err error, owner account.Pa
 			"for the next step, run `vault read MOUNT/%s`, or set a password by hand in Oracle and send it with action=adopt", owner.StatusPath())
 	case result.Decision.Denial != lockout.Allowed && result.CanUseWriteInstead:
 		// The login to test a new password was denied. The advice can offer a write with verify_connection=false, which needs no login.
-		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", wording.AdoptionDenialText(owner, result.Decision, o.Side))
+		return usererror.LoginDenied(result.Decision.Denial, "nothing changed and no login was sent: %s", wording.AdoptionDenialText(owner, result.Decision, o.Side))
 	case result.Decision.Denial != lockout.Allowed:
-		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", wording.DenialTextFor(owner, result.Decision, o.Side))
+		return usererror.LoginDenied(result.Decision.Denial, "nothing changed and no login was sent: %s", wording.DenialTextFor(owner, result.Decision, o.Side))
 	}
 
 	// The lockout guard allowed the login, so the error depends on Oracle's response.

@@ -197,6 +197,7 @@ const unknownVersion = -1
 // addRotationOutcome marks a finished rotation in the answer, or warns that the rotation failed, is unfinished or was already running.
 func (b *backend) addRotationOutcome(answer *logical.Response, name string, versionBefore int, outcome rotation.Outcome, rotateErr error) {
 	markRotated(answer, outcome)
+	markDenied(answer, outcome.Denial)
 
 	snapshot, _ := b.cache.Snapshot(name)
 	phase := snapshot.Integration.Rotation.Phase

@@ -84,6 +84,8 @@ func statusSchema() map[string]*framework.FieldSchema {
 		},
 		"api_level": {Type: framework.TypeInt, Description: apiLevelHelp},
 		"no_result": boolField("Only in the response to a requested check: true if it left a password or the token unverified. A warning says why."),
+		"denial": textField("Only in the response to a check, release or rotation whose login the lockout guard has denied: " +
+			"the code of the denial, such as held, operator_budget or refused_in_a_row."),
 	}
 	maps.Copy(content, rotationSchema())
 	maps.Copy(content, accessSchema())

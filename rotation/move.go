@@ -208,7 +208,7 @@ func (w *Writer) checkMoveLoginAllowed(move store.MoveApproval, ref store.Refere
 	if ref.Kind == store.KindDirectory {
 		owner.Kind = account.OwnerDirectory
 	}
-	return usererror.New(usererror.LoginHeld, "no login would be sent: %s", wording.DenialTextFor(owner, decision, ""))
+	return usererror.LoginDenied(decision.Denial, "no login would be sent: %s", wording.DenialTextFor(owner, decision, ""))
 }
 
 // entryOf returns the cached integration or directory.

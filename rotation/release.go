@@ -348,7 +348,7 @@ func (e *Engine) ReleaseDirectoryClient(ctx context.Context, name string) error 
 	}
 	if decision.Denial != lockout.Allowed {
 		owner := account.PasswordOwner{Kind: account.OwnerDirectory, Name: name}
-		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", wording.DenialTextFor(owner, decision, account.SideCurrent))
+		return usererror.LoginDenied(decision.Denial, "nothing changed and no login was sent: %s", wording.DenialTextFor(owner, decision, account.SideCurrent))
 	}
 
 	if err := e.store.SaveHealth(ctx, directory, look, clock.Now()); err != nil {

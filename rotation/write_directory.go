@@ -154,7 +154,7 @@ func (w *Writer) verifyDirectory(
 		const otherwise = "write it with retry_refused=true when Oracle accepts logins, or set a new one and write that"
 		return look, errEarlierPasswordUnverified(decision, oracle.SurveyResult{Login: look.Login, Cause: look.Answer}, next.URL, otherwise)
 	case decision.Denial != lockout.Allowed:
-		return look, w.errDirectoryDenied(options.Name, next, decision)
+		return look, errDirectoryDenied(options.Name, decision)
 	case !options.Verify:
 		return look, nil
 	}
@@ -162,19 +162,16 @@ func (w *Writer) verifyDirectory(
 }
 
 // errDirectoryDenied returns the error for a write whose login the lockout guard has denied.
-func (w *Writer) errDirectoryDenied(name string, next store.DirectoryEntry, decision lockout.Decision) error {
+func errDirectoryDenied(name string, decision lockout.Decision) error {
 	if decision.Denial == lockout.DenyPasswordRefused {
-		return usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: Oracle rejected this secret before, "+
+		return usererror.LoginDenied(decision.Denial, "nothing was stored and no login was sent: Oracle rejected this secret before, "+
 			"and the engine does not try it again until %s: write the right one; if this one is right and the user was unlocked since, "+
 			"store it with verify_connection=false, then send it once more", clock.Stamp(decision.Until))
 	}
 
 	owner := account.PasswordOwner{Kind: account.OwnerDirectory, Name: name}
-	text := wording.NewPasswordDenialText(owner, decision, account.SideCurrent)
-	if stored, _ := w.cache.Directory(name); stored.Entry.UserOrClientID == next.UserOrClientID && stored.Entry.Secret.Equal(next.Secret) {
-		text = wording.DenialTextFor(owner, decision, account.SideCurrent)
-	}
-	return usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s", text)
+	return usererror.LoginDenied(decision.Denial, "nothing was stored and no login was sent: %s",
+		wording.NewPasswordDenialText(owner, decision, account.SideCurrent))
 }
 
 // directoryLookupError returns an error if the look-up's result prevents the write.

@@ -98,10 +98,10 @@ func errEarlierPasswordUnverified(d lockout.Decision, f oracle.SurveyResult, url
 
 	switch {
 	case d.Denial == lockout.DenyPasswordRefused:
-		return usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s; "+
+		return usererror.LoginDenied(d.Denial, "nothing was stored and no login was sent: %s; "+
 			"if Oracle should accept this one by now, repeat the write with retry_refused=true", wording.DenialText(d))
 	case d.Denial != lockout.Allowed:
-		return usererror.New(usererror.LoginHeld, needsLogin+"%s. %s", wording.DenialText(d), advice)
+		return usererror.LoginDenied(d.Denial, needsLogin+"%s. %s", wording.DenialText(d), advice)
 	case f.Login == oracle.LoginRefused:
 		return usererror.New(usererror.LoginRefused, "%s", wording.Paragraph(
 			"nothing was stored, because Oracle rejected the login (HTTP 401).", wording.Quote(f.Cause.Detail),

@@ -204,8 +204,8 @@ func (w *Writer) errTokenDenied(code usererror.Code, name string, entry store.In
 	}
 
 	owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: name}
-	return usererror.New(code, "nothing was stored, because the user's token could not be tested: %s",
-		wording.TokenDenialText(owner, d, side, slices.Contains(stored.Accounts(), entry.Account())))
+	why := wording.TokenDenialText(owner, d, side, slices.Contains(stored.Accounts(), entry.Account()))
+	return &usererror.Error{Code: code, Text: "nothing was stored, because the user's token could not be tested: " + why, Denial: string(d.Denial)}
 }
 
 // updatedRecord returns the token check results to store with a write. If the write checked no token, the receiver is nil and the old

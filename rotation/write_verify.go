@@ -224,7 +224,7 @@ func (w *Writer) verifyAccount(
 	}
 	if !allowed {
 		// The denial may also mean that a concurrent rotation replaced the password.
-		err := usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s",
+		err := usererror.LoginDenied(verification.Decision.Denial, "nothing was stored and no login was sent: %s",
 			w.denialText(p.Name, integration, verification.Decision, newPassword))
 		if verification.Decision.Denial == lockout.DenyPasswordRefused {
 			return nil, withSignerHint(err, p.Entry, newPassword)

@@ -20,17 +20,25 @@ const (
 	DenyInFlight           Denial = "login_in_flight"      // another login of this user may still arrive
 	DenyHeld               Denial = "held"                 // Oracle refused the stored password, and the hold has not ended
 	DenyHeldForPerson      Denial = "held_for_person"      // the engine has no login left, or the hold never ends
-	DenyOperatorBudget     Denial = "operator_budget"      // operators have used up OperatorLoginBudget within OperatorLoginWindow
-	DenyUnansweredTooOften Denial = "unanswered_too_often" // LoginFailureBudget is used up, at least partly by unanswered logins
+	DenyOperatorBudget     Denial = "operator_budget"      // operators have used up operator_login_budget
+	DenyUnansweredTooOften Denial = "unanswered_too_often" // login_failure_budget is used up, at least partly by unanswered logins
 	DenyPasswordRefused    Denial = "password_refused"     // Oracle refused this password recently
 	DenyLocked             Denial = "locked"               // the directory shows the user locked
 	DenyLastAttempt        Denial = "last_attempt"         // the directory shows that one more refusal would lock the account
 	DenyAccountUnable      Denial = "account_unable"       // the directory shows a problem that would make the login fail
 	DenyUnlockedWaiting    Denial = "unlocked_waiting"     // the user was just unlocked or reactivated, and Oracle may still refuse it
 	DenyRotationUnderWay   Denial = "rotation_under_way"   // a rotation may have replaced the stored password
-	DenyRefusedInARow      Denial = "refused_in_a_row"     // the count has reached MaxInARow
+	DenyRefusedInARow      Denial = "refused_in_a_row"     // four logins in a row have failed, so only a release with count_reset sends another
 	DenyPasswordReplaced   Denial = "password_replaced"    // a rotation has replaced this password
 )
+
+// Denials lists every denial.
+func Denials() []Denial {
+	return []Denial{
+		DenyInFlight, DenyHeld, DenyHeldForPerson, DenyOperatorBudget, DenyUnansweredTooOften, DenyPasswordRefused, DenyLocked,
+		DenyLastAttempt, DenyAccountUnable, DenyUnlockedWaiting, DenyRotationUnderWay, DenyRefusedInARow, DenyPasswordReplaced,
+	}
+}
 
 // NeedsOperator reports whether the denial has no end time, and usually lasts until an operator acts.
 func (d Decision) NeedsOperator() bool {

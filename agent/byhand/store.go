@@ -5,6 +5,8 @@ import (
 	"strings"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
@@ -36,7 +38,7 @@ func (c *passwordChange) verifyAndStore(ctx context.Context) (step, error) {
 	}
 
 	differed, err := c.store(ctx, true)
-	if err != nil && warningsMentionField([]string{err.Error()}, "count_reset") {
+	if engine.FaultOf(err).Denial == string(lockout.DenyRefusedInARow) {
 		return c.storeAfterCountReset, nil
 	}
 	if err != nil {

@@ -2,10 +2,10 @@ package byhand
 
 import (
 	"context"
-	"slices"
 	"strings"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
@@ -69,9 +69,9 @@ func (c *passwordChange) testStored(ctx context.Context) (step, error) { return 
 // verify makes the engine log in once with the stored password. The argument countReset says that Oracle's count of failed logins is known
 // to have been reset, as by an unlock, so the person need not confirm that.
 func (c *passwordChange) verify(ctx context.Context, countReset bool) (step, error) {
-	// Try a release without count_reset first. If the lockout guard denies the login, the engine's warning names the relevant field.
+	// Try a release without count_reset first.
 	warnings, err := c.release(ctx, false)
-	if warningsMentionField(warnings, "count_reset") {
+	if err == nil && c.status.Denial == lockout.DenyRefusedInARow {
 		if !countReset {
 			if yes, err := c.confirmCountReset(ctx); !yes {
 				c.sayf("No login was sent. Sign in once, or lock and unlock the user, and then choose test. To set a password, choose change.")
@@ -81,7 +81,7 @@ func (c *passwordChange) verify(ctx context.Context, countReset bool) (step, err
 		warnings, err = c.release(ctx, true)
 	}
 	// The operators' budget of failed logins is used up. A check counts against the engine's budget, which may still allow a login.
-	if warningsMentionField(warnings, "operator_login_budget") {
+	if err == nil && c.status.Denial == lockout.DenyOperatorBudget {
 		_, err = c.triggerOracleLogin(ctx, "check", nil)
 	}
 
@@ -106,12 +106,6 @@ func (c *passwordChange) verify(ctx context.Context, countReset bool) (step, err
 func (c *passwordChange) confirmCountReset(ctx context.Context) (bool, error) {
 	c.sayf("Four logins in a row have failed, and a fifth may lock the account.")
 	return c.confirm(ctx, "Has somebody unlocked the user since, or signed in with the right password?")
-}
-
-// warningsMentionField reports whether one of the warnings contains the name of field. Warnings have no codes, so the field's name is the
-// only way to tell the lockout guard's denials apart.
-func warningsMentionField(warnings []string, field string) bool {
-	return slices.ContainsFunc(warnings, func(w string) bool { return strings.Contains(w, field) })
 }
 
 // loginAccepted reports whether s, the response to a release or a check, shows that Oracle accepted the login.

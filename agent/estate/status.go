@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 )
 
 // Status is the status of an integration, as returned by the status and report paths.
@@ -103,6 +104,8 @@ type Status struct {
 	// CheckInconclusive is set only in the response to a check. It means that the check left the password or the token unverified, so the
 	// other fields show earlier results.
 	CheckInconclusive bool `json:"no_result"`
+	// Denial is set only in the response to a check, a release or a rotation. It says why the lockout guard has denied the login.
+	Denial lockout.Denial `json:"denial"`
 
 	APILevel int `json:"api_level"` // 0 in the rows of a report, which has it once
 

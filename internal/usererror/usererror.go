@@ -17,6 +17,7 @@ type Error struct {
 	Text      string
 	Throttled bool   // Oracle answered 429, so the same request may succeed later
 	Failure   string // for RotationFailed, the code with which last_rotation_error begins
+	Denial    string // for a login that the lockout guard has denied, the code of the denial
 }
 
 // Details is the data of a response with the status 400.
@@ -24,12 +25,15 @@ type Details struct {
 	Code      Code   `json:"code"`
 	Throttled bool   `json:"throttled"`
 	Failure   string `json:"failure"`
+	Denial    string `json:"denial"`
 }
 
 // ThrottledIf returns err. If throttled is set, it returns a copy of the Error that names Oracle's rate limit as the cause.
 func ThrottledIf(throttled bool, err error) error {
 	if user, ok := errors.AsType[*Error](err); ok && throttled {
-		return &Error{Code: user.Code, Text: user.Text, Throttled: true, Failure: user.Failure}
+		marked := *user
+		marked.Throttled = true
+		return &marked
 	}
 	return err
 }
@@ -48,6 +52,11 @@ func (e *Error) Error() string { return e.Text }
 // New returns an Error with a formatted text.
 func New(code Code, format string, values ...any) error {
 	return &Error{Code: code, Text: fmt.Sprintf(format, values...)}
+}
+
+// LoginDenied returns an Error with the code LoginHeld, for a login that the lockout guard has denied.
+func LoginDenied[Denial ~string](denial Denial, format string, values ...any) error {
+	return &Error{Code: LoginHeld, Text: fmt.Sprintf(format, values...), Denial: string(denial)}
 }
 
 // BadRequest returns an Error with the code Invalid.
