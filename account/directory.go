@@ -34,6 +34,10 @@ type Directory struct {
 	HasUnsettledRotation     bool          // a rotation has not yet determined which password is valid
 	HoldsGeneratedPassword   bool          // deleting the directory needs force
 	RotatingSince            time.Time
+	RotationError            RotationFailure // why the last rotation of that password failed
+	RotationErrorDetail      string
+	NextRotation             time.Time   // zero if none is scheduled
+	ExpiryUnknown            bool        // the password was stored without its date, so it can expire before PasswordExpiry
 	PasswordExpiry           ExpiryTimes // when the password of UserOrClientID expires; set only for a fusion directory
 	SecretExpiry             ExpiryTimes // when an identity domain's client secret reaches client_secret_max_age
 	FrozenByPolicy           string      // the policy that has frozen the rotation of that password, or empty

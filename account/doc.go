@@ -152,6 +152,7 @@
 //	what needs replace_user or force  rotation/patch/replace_user.go, rotation_confirm.go, backend/retire_guard.go, and generated.go and
 //	                                  exclusions.go in rotation/store
 //	which logins a write sends        planWrite in rotation/write_plan.go
+//	a directory's or signer's status  directory_verdict.go and signer_verdict.go
 //	how a check is recorded           check_result.go
 //	what a success rests on           docs/contributors/design/evidence.md lists the functions
 //	where a directory sets passwords  Directory.CheckAddressAllowed; rotation/store/directory_pods.go stores the addresses

@@ -189,6 +189,12 @@ func (s Snapshot) NextRotation(now time.Time) time.Time {
 	return s.Policy.NextRotation(basis, now)
 }
 
+// RotatesIfTurnedOn reports whether auto_rotate=false is all that keeps the engine from scheduling a rotation.
+func (s Snapshot) RotatesIfTurnedOn(now time.Time) bool {
+	s.Policy.DisableAutomatedRotation = s.PolicyFrozen
+	return s.Integration.NoAutoRotate && !s.NextRotation(now).IsZero()
+}
+
 // NextRotationInput returns the times from which the next rotation is computed.
 func (s Snapshot) NextRotationInput() NextRotationInput {
 	i := s.Integration

@@ -25,6 +25,8 @@ type Snapshot struct {
 	DirectoryModifiedAt   time.Time // when the integration's directory or its policy last changed
 	PasswordLoginsEndAt   time.Time // the mount's password_end_date, or zero
 
+	PolicyFrozen bool // the stored policy has disable_automated_rotation; in Policy, auto_rotate=false sets that field too
+
 	EntryValidationMessages []string // a sentence for each validation rule that the stored entry breaks, and for a command that repairs it
 	StorageFailing          bool     // the last attempt to write to storage, or to store this integration's results, failed
 	// Unreadable is an entry that the integration needs and storage cannot read, or nil. If it is set, the other fields may be wrong.

@@ -279,8 +279,22 @@ func ForeignFailureCount(r Record) int {
 
 // hasNonBlockingConfigProblem reports whether the configuration has a problem that applications do not notice yet.
 func (s Snapshot) hasNonBlockingConfigProblem(now time.Time) bool {
-	directoryExpires := !s.Integration.NoPassword && s.DirectoryPasswordExpiry.InWarningPeriod(now)
+	return s.DirectoryPasswordExpiring(now) || s.hasOwnConfigProblem()
+}
+
+// hasOwnConfigProblem reports whether the configuration has a problem that concerns this integration, and not all those of its directory.
+func (s Snapshot) hasOwnConfigProblem() bool {
 	standbyUnsigned := s.Token != nil && s.Token.StandbySignerAllowlistErr != nil
 	_, excluded := s.ExcludedByDirectory()
-	return directoryExpires || standbyUnsigned || excluded || len(s.EntryValidationMessages) > 0
+	return standbyUnsigned || excluded || len(s.EntryValidationMessages) > 0
+}
+
+// DirectoryPasswordExpiring reports whether the integration has a password, and the own password of its directory expires soon.
+func (s Snapshot) DirectoryPasswordExpiring(now time.Time) bool {
+	return !s.Integration.NoPassword && s.DirectoryPasswordExpiry.InWarningPeriod(now)
+}
+
+// OnlyDirectoryPasswordExpiring reports whether the verdict is configuration_trouble, for no other cause than DirectoryPasswordExpiring.
+func (s Snapshot) OnlyDirectoryPasswordExpiring(v Verdict) bool {
+	return v.Reason == ReasonConfigurationTrouble && !s.hasOwnConfigProblem()
 }

@@ -115,3 +115,51 @@ func TestCorrectedFirstPasswordHasUnknownExpiry(t *testing.T) {
 		mounttest.AssertFields(t, "status", m.Read("status/ap"), expiryUnknown)
 	})
 }
+
+func TestWhatEndsAnUnknownExpiryOfDirectory(t *testing.T) {
+	t.Parallel()
+	patch := func(fields map[string]any) func(*mounttest.Mount) {
+		return func(m *mounttest.Mount) { m.Patch("directories/d", fields) }
+	}
+
+	for name, tt := range map[string]struct {
+		change func(*mounttest.Mount)
+		want   string
+	}{
+		"a date":              {patch(map[string]any{"password_set_time": "2026-11-20"}), "logged_in"},
+		"the assumed date":    {patch(map[string]any{"password_set_time": "2026-12-01T09:30:00Z"}), "logged_in"},
+		"null":                {patch(map[string]any{"password_set_time": nil}), "logged_in"},
+		"a rotation":          {func(m *mounttest.Mount) { m.Put("directories/d/rotate", nil) }, "logged_in"},
+		"no password_max_age": {func(m *mounttest.Mount) { m.Put("policies/default", map[string]any{"password_max_age": 0}) }, "logged_in"},
+		"a new password": {func(m *mounttest.Mount) {
+			mounttest.Must(m.T, m.Sim.Pod().SetPassword(mounttest.AdminUser, "Second-Horse-9"))
+			m.Patch("directories/d", map[string]any{"password": "Second-Horse-9"})
+		}, "logged_in"},
+
+		"another field":    {patch(map[string]any{"allowed_usernames": "API_*,INT_*"}), "expiry_unknown"},
+		"a repeated write": {func(m *mounttest.Mount) { m.Put("directories/d", m.FusionFields(nil)) }, "expiry_unknown"},
+		"a read that is sent back": {func(m *mounttest.Mount) {
+			m.Put("directories/d", mounttest.AsJSON(m.T, m.Read("directories/d")))
+		}, "expiry_unknown"},
+		"a mistyped password that is taken back": {func(m *mounttest.Mount) {
+			m.Patch("directories/d", map[string]any{"password": "Mistyped-Horse-9", "verify_connection": false})
+			m.Put("directories/d", m.FusionFields(nil))
+		}, "expiry_unknown"},
+		"a restart": {(*mounttest.Mount).Restart, "expiry_unknown"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+				m.Put("directories/d", m.FusionFields(nil))
+				m.Advance(account.Day - time.Second)
+				mounttest.AssertFields(m.T, "on the first day", m.Read("directories/d"), map[string]any{"severity": "ok"})
+				m.Advance(time.Second)
+				mounttest.AssertFields(m.T, "after a day", m.Read("directories/d"), map[string]any{"severity": "warning", "reason": "expiry_unknown"})
+
+				tt.change(m)
+				m.Advance(2 * account.Day)
+				mounttest.AssertFields(m.T, "two days later", m.Read("directories/d"), map[string]any{"reason": tt.want})
+			})
+		})
+	}
+}

@@ -15,6 +15,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
+const readOnlySeverityHelp = "Read only: ok, warning, critical or unknown."
+
 // directorySchema returns the schema of a directory read. A write accepts the same fields.
 func directorySchema() map[string]*framework.FieldSchema {
 	return map[string]*framework.FieldSchema{
@@ -53,7 +55,6 @@ func directorySchema() map[string]*framework.FieldSchema {
 		},
 		"client_secret_expiry_time": {Type: framework.TypeTime, Description: "Read only: when its client secret reaches client_secret_max_age."},
 		"audit_users":               {Type: framework.TypeSlice, Description: "Read only: what the audit knows about its client secret."},
-		"reason":                    textField("Read only: client_secret_old from expiry_warning before client_secret_expiry_time, and otherwise absent."),
 
 		"disable_automated_rotation": boolField("Read only: true while the policy's field of this name holds its own rotation back."),
 
@@ -63,6 +64,8 @@ func directorySchema() map[string]*framework.FieldSchema {
 		"timeout":              {Type: framework.TypeDurationSecond, Description: "Time limit for one request, 1s to 1m (default 30s)."},
 		"secret_set":           {Type: framework.TypeBool, Description: "Read only: true if a password or client secret is stored."},
 		"state":                textField("Read only: state of the directory: ok, held, rejected, forbidden, unreachable or unchecked."),
+		"severity":             textField(readOnlySeverityHelp),
+		"reason":               textField("Read only: cause of the severity, such as logged_in, rotation_failed or password_expiring."),
 		"message":              textField("Read only. " + messageHelp),
 		"action":               textField("Read only. " + actionHelp),
 		"warnings":             {Type: framework.TypeStringSlice, Description: "Read only. " + warningsHelp},
@@ -78,7 +81,7 @@ func directorySchema() map[string]*framework.FieldSchema {
 // directoryReadOnlyFields lists the fields that the engine sets. Writes ignore them instead of failing, because a client may send back the
 // result of an earlier read, whose values may be outdated.
 var directoryReadOnlyFields = []string{
-	"secret_set", "state", "message", "action", "warnings", "last_success_time", "held_since", "rotation_phase",
+	"secret_set", "state", "severity", "message", "action", "warnings", "last_success_time", "held_since", "rotation_phase",
 	"last_rotation_time", "last_rotation_error", "rotated", "password_expiry_time", "next_rotation_time", "own_pods",
 	"client_secret_expiry_time", "audit_users", "reason", "disable_automated_rotation",
 }
@@ -190,6 +193,8 @@ func (b *backend) directoryResponseData(mount, name string, cached store.CachedD
 		"timeout":           seconds(entry.Timeout),
 		"secret_set":        true,
 		"state":             string(status.State),
+		"severity":          string(status.Reason.Severity()),
+		"reason":            string(status.Reason),
 		"rotation_phase":    string(entry.Rotation.Phase()),
 	}
 
@@ -197,7 +202,6 @@ func (b *backend) directoryResponseData(mount, name string, cached store.CachedD
 	if status.Frozen {
 		data["disable_automated_rotation"] = true
 	}
-	addTexts(data, map[string]string{"reason": string(status.Reason)})
 	if entry.Kind == oracle.IdentityDomain {
 		data["allowed_server_hosts"] = entry.AllowedServerHosts
 		data["own_pods"] = b.cache.DirectoryPodAddresses(name)
@@ -219,14 +223,8 @@ func (b *backend) directoryResponseData(mount, name string, cached store.CachedD
 		data["ca_cert"] = entry.CACert
 	}
 
-	if entry.Rotation.LastError != account.NoFailure {
-		failure := entry.Rotation.LastError
-		// RotationNotStartedText takes an integration, so build a stand-in with the directory's name and the detail of the failure.
-		asIntegration := account.Integration{
-			Directory: name,
-			Rotation:  account.RotationStatus{Detail: entry.Rotation.LastErrorDetail},
-		}
-		data["last_rotation_error"] = string(failure) + ": " + wording.RotationNotStartedText(asIntegration, failure)
+	if failure := entry.Rotation.LastError; failure != account.NoFailure {
+		data["last_rotation_error"] = string(failure) + ": " + wording.DirectoryRotationErrorText(entry.ToAccount(name))
 	}
 
 	ownUser := b.cache.DirectorySnapshot(name, cached)

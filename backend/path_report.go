@@ -141,7 +141,7 @@ func (b *backend) reportRead(_ context.Context, req request) (*logical.Response,
 		"counts":         counts,
 		"access":         access,
 		"integrations":   page,
-		"signers":        reportSigners(req.MountPoint, b.cache, now),
+		"signers":        b.reportSigners(req.MountPoint, now),
 		"directories":    b.reportDirectories(req.MountPoint, now),
 		"deleted":        changes.Deleted,
 		"sweep":          b.sweepHealth(now),
@@ -152,11 +152,11 @@ func (b *backend) reportRead(_ context.Context, req request) (*logical.Response,
 	return &logical.Response{Data: data}, nil
 }
 
-func reportSigners(mount string, cache *store.Cache, now time.Time) []any {
+func (b *backend) reportSigners(mount string, now time.Time) []any {
 	rows := []any{}
-	for _, name := range cache.SignerNames() {
-		if signer, found := cache.Signer(name); found {
-			row := signerResponseData(mount, name, signer, now)
+	for _, name := range b.cache.SignerNames() {
+		if signer, found := b.cache.Signer(name); found {
+			row := b.signerResponseData(mount, name, signer, now)
 			row["name"] = name
 			addFailureTimes(row, signer.ToAccount().UnreachableFailures())
 			rows = append(rows, row)

@@ -52,6 +52,8 @@ func signerSchema() map[string]*framework.FieldSchema {
 			Description: "Return 403 from token/ for all integrations of this signer (default false). Checks and key renewal continue.",
 		},
 		"state":             textField("Read only: state of the signer: unproven, ok, refused or unreachable."),
+		"severity":          textField(readOnlySeverityHelp),
+		"reason":            textField("Read only: cause of the severity, such as token_issued, signer_refused or certificate_expiring."),
 		"state_since":       {Type: framework.TypeTime, Description: "Read only: start of the current state."},
 		"message":           textField("Read only. " + messageHelp),
 		"action":            textField("Read only. " + actionHelp),
@@ -142,11 +144,11 @@ func (b *backend) signerRead(_ context.Context, req request) (*logical.Response,
 	if err != nil {
 		return nil, err
 	}
-	return &logical.Response{Data: withDurationsSummary(signerSchema(), signerResponseData(req.MountPoint, req.name, signer, clock.Now()))}, nil
+	return &logical.Response{Data: withDurationsSummary(signerSchema(), b.signerResponseData(req.MountPoint, req.name, signer, clock.Now()))}, nil
 }
 
 // signerResponseData returns the response data for a signer, without its private keys.
-func signerResponseData(mount, name string, entry store.SignerEntry, now time.Time) map[string]any {
+func (b *backend) signerResponseData(mount, name string, entry store.SignerEntry, now time.Time) map[string]any {
 	signer := entry.ToAccount()
 	certificates := []any{}
 	for _, key := range signer.Keys {
@@ -168,6 +170,8 @@ func signerResponseData(mount, name string, entry store.SignerEntry, now time.Ti
 		"renew_before":         seconds(signer.RenewBefore),
 		"timeout":              seconds(entry.Timeout),
 		"state":                string(signer.State()),
+		"severity":             string(b.cache.SignerSeverity(name, signer, now)),
+		"reason":               string(signer.Reason(now)),
 		"certificates":         certificates,
 		"disabled":             signer.Disabled,
 	}

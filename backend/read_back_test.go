@@ -113,7 +113,7 @@ func TestEveryFieldOfDirectoryIsReadBack(t *testing.T) {
 		isSecret: {"password", "client_secret"},
 		isOption: {"verify_connection", "retry_refused", "replace_user", "force"},
 		isOutput: {
-			"secret_set", "state", "message", "action", "warnings", "last_success_time", "held_since", "rotation_phase",
+			"secret_set", "state", "severity", "message", "action", "warnings", "last_success_time", "held_since", "rotation_phase",
 			"last_rotation_time", "last_rotation_error", "rotated", "password_expiry_time", "next_rotation_time", "own_pods",
 			"client_secret_expiry_time", "audit_users", "reason", "disable_automated_rotation",
 		},
@@ -179,7 +179,7 @@ func TestEveryFieldOfSignerIsReadBack(t *testing.T) {
 		notReadBack: map[string][]string{
 			isName:   {"name"},
 			isOption: {"replace_user", "force"},
-			isOutput: {"state", "state_since", "message", "action", "warnings", "last_success_time", "certificates", "durations"},
+			isOutput: {"state", "severity", "reason", "state_since", "message", "action", "warnings", "last_success_time", "certificates", "durations"},
 		},
 	})
 }

@@ -77,6 +77,7 @@ var releasedPhrases = map[string]struct {
 	"the page omits the offer to turn rotation on": {"auto_rotate=true", func(m *mounttest.Mount) string {
 		addDomain(m)
 		patchGL(m, "auto_rotate", "false")
+		m.Put("policies/default", map[string]any{"rotation_period": "30d"})
 		return fmt.Sprint(m.Read("status/gl")["warnings"])
 	}},
 	"the agent omits the repair without it": {`^\[Without the agent: `, func(m *mounttest.Mount) string {

@@ -67,6 +67,9 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 	if entry.NoAutoRotate {
 		data["auto_rotate"] = false
 	}
+	if snapshot.RotatesIfTurnedOn(now) {
+		data["auto_rotate_available"] = true
+	}
 	if snapshot.Frozen() {
 		data["disable_automated_rotation"] = true
 	}
@@ -172,6 +175,9 @@ func accountStatus(snapshot account.Snapshot, verdict wording.ExplainedVerdict, 
 	}
 	if snapshot.ExpiryUnknown(now) {
 		data["password_expiry_unknown"] = true
+	}
+	if snapshot.OnlyDirectoryPasswordExpiring(verdict.Verdict) {
+		data["directory_password_expiring"] = true
 	}
 	if !expiry.IsZero() {
 		data["days_until_expiry"] = account.DaysUntil(expiry, now)

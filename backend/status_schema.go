@@ -26,6 +26,8 @@ func statusSchema() map[string]*framework.FieldSchema {
 		"days_until_expiry":    int64Field("Whole days until password_expiry_time, rounded down."),
 		"password_expiry_unknown": boolField("True if the password has had no date for a day, so that it can expire on any day until " +
 			"password_expiry_time. Absent otherwise."),
+		"directory_password_expiring": boolField("True if the reason is configuration_trouble only because the directory's own password " +
+			"expires soon. Absent otherwise."),
 		"last_check_time":      timeField("Time of the last check."),
 		"last_success_time":    timeField("Time of the last successful login."),
 		"next_check_time":      timeField("Time of the next check. Absent while the engine waits for a person."),
@@ -100,6 +102,7 @@ func rotationSchema() map[string]*framework.FieldSchema {
 		"last_rotation_time":         timeField("When a rotation last made a new password current."),
 		"next_rotation_time":         timeField("Time of the next automatic rotation. Absent if there is none."),
 		"auto_rotate":                boolField("False while the policy's schedule does not rotate the password, and otherwise absent."),
+		"auto_rotate_available":      boolField("True if auto_rotate is false, and setting it to true would schedule a rotation. Absent otherwise."),
 		"disable_automated_rotation": boolField("True while the policy's field of this name holds a scheduled rotation back, and otherwise absent."),
 		"rotated": boolField("Only in the response to a rotate or reconcile that has finished a rotation: true. " +
 			"A login has verified the new password."),

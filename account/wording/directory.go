@@ -8,7 +8,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
-	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -34,10 +33,10 @@ func directoryTarget(d account.Directory) commandTarget {
 // DirectoryStatus is the status that a read of a directory returns.
 type DirectoryStatus struct {
 	State       account.DirectoryState
+	Reason      account.DirectoryReason
 	LastSuccess time.Time
 	HeldSince   time.Time
-	Frozen      bool           // a freeze holds the rotation of its own password back
-	Reason      account.Reason // ReasonClientSecretOld, also beside a graver problem, or empty
+	Frozen      bool // a freeze holds the rotation of its own password back
 	Advice
 }
 
@@ -46,18 +45,18 @@ func DirectoryStatusOf(d account.Directory, h account.DirectoryHealth, l lockout
 	var status DirectoryStatus
 	hold := lockout.HoldOf(l.WithHoldScopedToEntry(d.ID), p.Limits, now)
 	status.State, status.HeldSince = h.ShownState(d, hold)
+	status.Reason = d.Reason(status.State, now)
 	if h.StateOf(d) != account.DirectoryUnchecked {
 		status.LastSuccess = h.LastSuccess
 	}
 
-	diagnosed := diagnoseDirectory(d, h, status.State, hold, now)
+	diagnosed := diagnoseDirectory(d, h, status.Reason, hold, now)
 	if lockout.Forecast(l, p.Limits, lockout.ByOperator, now).Denial == lockout.DenyRefusedInARow {
 		diagnosed = withDirectoryCountReset(diagnosed, d, h)
 	}
 	diagnosed = withDirectoryRemovalAdvice(diagnosed, d, status.State)
-	if d.SecretExpiry.InWarningPeriod(now) {
-		status.Reason = account.ReasonClientSecretOld
-		diagnosed = withDirectorySecretOld(diagnosed, d, status.State)
+	if d.SecretExpiry.InWarningPeriod(now) && status.Reason != account.DirectoryReasonSecretOld {
+		diagnosed = diagnosed.note(directorySecretOld(d).causes...)
 	}
 	if status.Frozen = d.FrozenByPolicy != ""; status.Frozen {
 		diagnosed = diagnosed.note(sentence(FreezeWarning(d.Mount, d.FrozenByPolicy)))
@@ -67,34 +66,39 @@ func DirectoryStatusOf(d account.Directory, h account.DirectoryHealth, l lockout
 	return status
 }
 
-// diagnoseDirectory returns the diagnosis for a directory in the given state.
-func diagnoseDirectory(d account.Directory, h account.DirectoryHealth, state account.DirectoryState, hold lockout.Hold, now time.Time) diagnosis {
+// diagnoseDirectory returns the diagnosis for a directory with the given reason.
+func diagnoseDirectory(d account.Directory, h account.DirectoryHealth, reason account.DirectoryReason, hold lockout.Hold, now time.Time) diagnosis {
 	detail := ""
 	if h.Detail != "" && h.LoginRevision == d.LoginRevision { // an older detail is about other settings
 		detail = " (" + h.Detail + ")"
 	}
 
-	switch state {
-	case account.DirectoryOK:
-		if d.PasswordExpiry.InWarningPeriod(now) {
-			return directoryExpiring(d.Mount, d.Name, d.PasswordExpiry.Expiry, now)
-		}
+	switch reason {
+	case account.DirectoryReasonLoggedIn:
 		return because("The directory works.")
-	case account.DirectoryUnchecked:
+	case account.DirectoryReasonRotationFailed:
+		return directoryRotationFailed(d, now)
+	case account.DirectoryReasonExpiring:
+		return directoryExpiring(d.Mount, d.Name, d.PasswordExpiry.Expiry, now)
+	case account.DirectoryReasonSecretOld:
+		return directorySecretOld(d)
+	case account.DirectoryReasonExpiryUnknown:
+		return directoryExpiryUnknown(d)
+	case account.DirectoryReasonNeverChecked:
 		cause := "The directory has not been queried yet."
 		if h.State == account.DirectoryUnchecked {
 			cause = "The directory responds again after a fault, but has not been queried since."
 		}
 		return because(cause).do("The next check of an integration with this directory does it.", action{})
-	case account.DirectoryHeld, account.DirectoryRejected:
+	case account.DirectoryReasonUnresolved, account.DirectoryReasonHeld, account.DirectoryReasonRejected:
 		if d.HasUnsettledRotation {
 			return directoryRotating(d)
 		}
 		return directoryRefused(d, h, hold, detail, now)
-	case account.DirectoryForbidden:
+	case account.DirectoryReasonForbidden:
 		return because(fmt.Sprintf("%s is not allowed to look users up or set their passwords%s.", d.UserOrClientID, detail)).
 			do(sentence(RightsAdvice(d.Kind)), action{})
-	case account.DirectoryUnreachable: // handled after the switch
+	case account.DirectoryReasonUnreachable: // handled after the switch
 	}
 
 	if h.BlockedByFirewall {
@@ -110,36 +114,6 @@ func directoryEffect(state account.DirectoryState) string {
 		return ""
 	}
 	return "Applications do not notice, but their passwords cannot be rotated."
-}
-
-// DirectoryExpiryAdvice returns the advice for the expiry of the password with which the named directory logs in. The agent uses it for
-// reminders, before the status shows the expiry.
-func DirectoryExpiryAdvice(mount shell.Mount, name string, expiry, now time.Time) Advice {
-	return directoryExpiring(mount, name, expiry, now).withAdminRequiredNotice(mount).advice()
-}
-
-// directoryExpiring returns the diagnosis for a directory whose own password expires soon, or is past its date.
-func directoryExpiring(mount shell.Mount, name string, expiry, now time.Time) diagnosis {
-	verb := "expires"
-	if !now.Before(expiry) {
-		verb = "expired"
-	}
-	return because(fmt.Sprintf("Rotations need the own password of the directory %s, which by its age %s on %s.", name, verb, clock.Stamp(expiry))).
-		withEffect("Applications are not affected yet.").
-		do("Rotate it, or give the directory a policy that rotates it.", unclassifiedAction(mount.Write("directories/"+name+"/rotate")))
-}
-
-// withDirectorySecretOld returns the diagnosis for a directory whose client secret is near or past the policy's limit. If the directory
-// has another problem, it only adds a note to diagnosed.
-func withDirectorySecretOld(diagnosed diagnosis, d account.Directory, state account.DirectoryState) diagnosis {
-	due := secretDueText("the client secret of the directory "+d.Name, d.SecretExpiry)
-	if directoryEffect(state) != "" {
-		return diagnosed.note(due)
-	}
-	return because(due).
-		withEffect("Applications are not affected.").
-		do("Regenerate it in the identity domain, and store the new one at once, because the old one stops working.",
-			directoryTarget(d).storeSecretAction())
 }
 
 // directoryRotating returns the diagnosis for a directory whose own password is being rotated.

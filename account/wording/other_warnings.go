@@ -54,7 +54,7 @@ func (t messageInput) shortWarningText() string {
 	case account.ReasonTokenTrouble:
 		return "Tokens fail"
 	case account.ReasonConfigurationTrouble:
-		if len(t.EntryValidationMessages) == 0 && t.DirectoryPasswordExpiry.InWarningPeriod(t.now) {
+		if t.OnlyDirectoryPasswordExpiring(t.verdict) {
 			return "The directory's password expires soon"
 		}
 		return "The configuration has a problem"

@@ -2,6 +2,7 @@ package wording
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -21,7 +22,7 @@ func ScheduleWarning(s account.Snapshot, now time.Time) string {
 	switch {
 	case s.Integration.NoPassword:
 		return ""
-	case s.Integration.NoAutoRotate && hasMethod:
+	case s.RotatesIfTurnedOn(now):
 		return "no schedule rotates this password: when all applications read it from Vault, run `" +
 			s.Mount.Patch(targetOf(s).entryPath, "auto_rotate=true") + "`"
 	case s.Frozen():
@@ -154,21 +155,32 @@ func domainMaxAgeWarning(s account.Snapshot, now time.Time) string {
 }
 
 // ConfigurationWarnings returns a sentence for each problem of the configuration that applications do not notice yet.
-func ConfigurationWarnings(s account.Snapshot, now time.Time) []string {
-	d := configurationTrouble(s, now)
-	if d.action.kind != noAction { // only the first cause, the expiry of the directory's password, has an action
-		d.causes[0] += " " + offerCommandText("To rotate it", d.action)
+func ConfigurationWarnings(s account.Snapshot, now time.Time) (warnings []string) {
+	if s.DirectoryPasswordExpiring(now) {
+		d := directoryExpiring(s.Mount, s.Integration.Directory, s.DirectoryPasswordExpiry.Expiry, now)
+		warnings = append(warnings, d.causes[0]+" "+offerCommandText("To rotate it", d.action))
 	}
-	return append(d.causes, d.notes...)
+
+	d := ownConfigurationTrouble(s)
+	return slices.Concat(warnings, d.causes, d.notes)
 }
 
-// configurationTrouble returns a diagnosis with a cause for each problem of the configuration that applications do not notice yet.
-func configurationTrouble(s account.Snapshot, now time.Time) diagnosis {
-	var d diagnosis
-	if !s.Integration.NoPassword && s.DirectoryPasswordExpiry.InWarningPeriod(now) {
-		d = directoryExpiring(s.Mount, s.Integration.Directory, s.DirectoryPasswordExpiry.Expiry, now)
+// configurationTrouble returns the diagnosis for the reason configuration_trouble. The integration's own problems come first, because the
+// directory's status reports the expiry of the directory's password too.
+func (t messageInput) configurationTrouble() diagnosis {
+	expiring := directoryExpiring(t.Mount, t.Integration.Directory, t.DirectoryPasswordExpiry.Expiry, t.now)
+	switch {
+	case t.OnlyDirectoryPasswordExpiring(t.verdict):
+		return expiring
+	case t.DirectoryPasswordExpiring(t.now):
+		return ownConfigurationTrouble(t.Snapshot).note(expiring.causes...)
 	}
+	return ownConfigurationTrouble(t.Snapshot)
+}
 
+// ownConfigurationTrouble returns a diagnosis with a cause for each problem of the configuration that concerns only this integration.
+func ownConfigurationTrouble(s account.Snapshot) diagnosis {
+	var d diagnosis
 	if cause := excludedByDirectoryText(s); cause != "" {
 		d.causes = append(d.causes, cause)
 	}

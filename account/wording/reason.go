@@ -182,7 +182,7 @@ func (t messageInput) diagnosePodOrEngineReason() diagnosis {
 	case account.ReasonStandbyTrouble:
 		return t.standbyTrouble()
 	case account.ReasonConfigurationTrouble:
-		return configurationTrouble(t.Snapshot, t.now)
+		return t.configurationTrouble()
 	case account.ReasonLoginsHeld:
 		if t.Integration.NoPassword {
 			return because(tokensHeldClause + ".") // withStoppedTokenChecksRepair adds the repair

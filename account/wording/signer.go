@@ -199,13 +199,16 @@ func (s signerInput) refusal(opening string) diagnosis {
 	return d.note(offerCommandText("To see the certificate", s.certificateCommand()))
 }
 
-// diagnoseNextKey returns the diagnosis for the signer's next key, or an empty one if it has none.
+// diagnoseNextKey returns the diagnosis for the signer's next key, or an empty one if none is due yet.
 func (s signerInput) diagnoseNextKey() diagnosis {
 	next, waits := s.Key(account.KeyNext)
 	is := func(rest string) diagnosis { return because("The next certificate, " + next.Alias + ", " + rest + ".") }
 	switch {
-	case !waits:
+	case !waits && s.now.Before(s.CertificateWarnFrom()):
 		return diagnosis{}
+	case !waits:
+		return because("The next key is overdue, because no sweep has created it.").
+			do("Create it now.", unclassifiedAction(s.mount.Write("signers/"+s.name+"/rotate")))
 	case s.Directory != "" && s.CertificateLimitReached() && !next.CertificateImported:
 		return is(fmt.Sprintf("is imported once an old one is removed, because a signer keeps at most %d in the domain", account.MaxCertificates))
 	case s.Directory != "" && next.ImportOrRemovalError != "":

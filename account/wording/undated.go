@@ -2,6 +2,7 @@ package wording
 
 import (
 	"cmp"
+	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
@@ -11,20 +12,29 @@ import (
 // working password critical.
 const NoGuessAdvice = "Do not guess: if nobody knows the day, replace the password."
 
+const dateField = "password_set_time=YYYY-MM-DD"
+
 // DateCommand returns the command that gives the password of an integration its date.
 func DateCommand(mount shell.Mount, name string) string {
-	return mount.Patch("integrations/"+name, "password_set_time=YYYY-MM-DD")
+	return mount.Patch("integrations/"+name, dateField)
 }
 
-// expiryUnknown returns the diagnosis for a password that was stored without its date.
-func (t messageInput) expiryUnknown() diagnosis {
-	d := because("The password of "+t.Integration.Username+" was stored without its date, so it can expire on any day until "+
-		clock.Stamp(t.Expiry())+".").
-		do("Give the day on which it was set in Fusion. "+NoGuessAdvice, unclassifiedAction(DateCommand(t.Mount, t.Integration.Name)))
+// undated returns the diagnosis for the password of an integration or a directory that was stored without its date.
+func undated(username string, latestExpiry time.Time, target commandTarget) diagnosis {
+	return because("The password of "+username+" was stored without its date, so it can expire on any day until "+clock.Stamp(latestExpiry)+".").
+		do("Give the day on which it was set in Fusion. "+NoGuessAdvice, unclassifiedAction(target.mount.Patch(target.entryPath, dateField)))
+}
 
+func acceptUnknownExpiryNote(target commandTarget) string {
+	return offerCommandText("To accept an expiry without a reminder, and count the age from now", target.patch("password_set_time=null"))
+}
+
+// expiryUnknown returns the diagnosis for an integration whose password was stored without its date.
+func (t messageInput) expiryUnknown() diagnosis {
+	d := undated(t.Integration.Username, t.Expiry(), t.target())
 	replacement := t.withReplacePasswordRepair(diagnosis{}, "")
 	if command := cmp.Or(replacement.changePasswordCommand, replacement.action.command); command != "" {
 		d = d.note(Paragraph(replacement.step, offerCommandText("To replace it", unclassifiedAction(command))))
 	}
-	return d.note(offerCommandText("To accept an expiry without a reminder, and count the age from now", t.target().patch("password_set_time=null")))
+	return d.note(acceptUnknownExpiryNote(t.target()))
 }

@@ -45,7 +45,7 @@ func TestEngineReportIsParsedAtEachMigrationStep(t *testing.T) {
 	}
 
 	ends := signer.CertificateExpiry()
-	if signer.DisplayState(time.Now()) != account.SignerOK || ends == nil || signer.DisplayState(*ends) != estate.SignerCertificateExpired {
+	if signer.Reason != account.SignerReasonTokenIssued || signer.Severity != account.SeverityOK || ends == nil || !ends.After(time.Now()) {
 		t.Errorf("the signer is %+v", signer)
 	}
 

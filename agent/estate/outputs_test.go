@@ -1,7 +1,6 @@
 package estate_test
 
 import (
-	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"regexp"
@@ -50,9 +49,9 @@ type outputs struct {
 	messages                       []receiver.Message
 }
 
-func outputsOf(t *testing.T, mount estate.Mount) outputs {
+func outputsAt(t *testing.T, mount estate.Mount, now time.Time) outputs {
 	t.Helper()
-	now, log, agent := pagetest.Now(), hclog.NewNullLogger(), daemon{pagetest.Agent{Mounts: []estate.Mount{mount}}}
+	log, agent := hclog.NewNullLogger(), daemon{pagetest.Agent{Mounts: []estate.Mount{mount}}}
 	write := func(e output.StatusView, format output.Format) string {
 		var text strings.Builder
 		if err := e.Write(&text, format, output.Style{}); err != nil {
@@ -74,7 +73,7 @@ func outputsOf(t *testing.T, mount estate.Mount) outputs {
 		return w.Body.String()
 	}
 
-	all := output.StatusView{Statuses: mount.Statuses, TroubledServices: mount.ServicesInTrouble(now), ServicesSetExitCode: true, Now: now}
+	all := output.StatusView{Statuses: mount.Statuses, TroubledServices: mount.ServicesInTrouble(), ServicesSetExitCode: true, Now: now}
 	messages, _ := notify.NextMessages(notify.SentLog{}, notify.FindingsOf(agent.Snapshot(), nil, now), config.Receiver{MinSeverity: warning}, now)
 	return outputs{
 		table: write(all, output.Text), view: write(output.StatusView{Statuses: mount.Statuses, Now: now, Detailed: true}, output.Text),
@@ -163,7 +162,7 @@ func (c statusCase) check(t *testing.T) {
 		"password_expiry_time": pagetest.In(77 * account.Day), "directory": "d", "next_rotation_time": pagetest.In(78 * account.Day),
 	})
 
-	o := outputsOf(t, pagetest.Mount(t, "m", nil, gl.With(c.more)))
+	o := outputsAt(t, pagetest.Mount(t, "m", nil, gl.With(c.more)), pagetest.Now())
 	_, severity := c.reason.ShownAs()
 	agree(t, "severity", severity, map[string]account.Severity{
 		"table": severityIn(o.table, `\ngl +\S+ +SEVERITY `), "view": severityIn(o.view, `State +\w+, (?:with a )?SEVERITY`),
@@ -198,89 +197,29 @@ func (c statusCase) check(t *testing.T) {
 	})
 }
 
-// A serviceCase is a directory or signer named x, and the severity that the outputs must give it. One that is not in trouble counts as ok.
-type serviceCase struct {
-	kind     estate.SignerOrDirectoryKind
-	more     fields
-	state    string
-	severity account.Severity
-}
-
-func serviceCases() []serviceCase {
-	const directory, signer = estate.KindDirectory, estate.KindSigner
-	ends := func(d time.Duration) fields {
-		return fields{"certificates": []fields{{"phase": "current", "not_after": pagetest.In(d)}}}
-	}
-
-	return []serviceCase{
-		{directory, nil, "ok", ok},
-		{directory, fields{"state": "unchecked"}, "unchecked", ok},
-		{directory, fields{"state": "held"}, "held", warning},
-		{directory, fields{"state": "rejected"}, "rejected", warning},
-		{directory, fields{"state": "forbidden"}, "forbidden", warning},
-		{directory, fields{"state": "unreachable"}, "unreachable", warning},
-		{directory, fields{"state": "of_a_newer_engine"}, "of_a_newer_engine", warning},
-		{directory, fields{"last_rotation_error": "refused_by_policy: too short"}, "rotation_failed", warning},
-		{directory, fields{"state": "held", "rotation_phase": "unresolved"}, "unresolved", critical},
-		{signer, nil, "ok", ok},
-		{signer, fields{"state": "unproven"}, "unproven", ok},
-		{signer, fields{"state": "unreachable"}, "unreachable", warning},
-		{signer, fields{"state": "refused"}, "refused", critical},
-		{signer, fields{"state": "refused", "disabled": true}, "disabled", warning},
-		{signer, ends(4 * account.Day), "certificate_expiring", warning},
-		{signer, ends(-account.Day), "certificate_expired", critical},
-	}
-}
-
-func (c serviceCase) check(t *testing.T) {
-	list, row := "directories", pagetest.Directory("x")
-	if c.kind == estate.KindSigner {
-		list, row = "signers", pagetest.Signer("x")
-	}
-
-	gl := pagetest.OK("gl").With(fields{"password_expiry_time": pagetest.In(77 * account.Day)})
-	o := outputsOf(t, pagetest.MountWith(t, "m", fields{list: []fields{row.With(c.more)}}, gl))
-	answers := map[string]account.Severity{
-		"table":       severityIn(o.table, list+"/x: "+c.state+", SEVERITY"),
-		"JSON":        severityIn(o.json, `"name":"x","state":"`+c.state+`","severity":"SEVERITY"`),
-		"Nagios line": severityIn(o.nagios, `^ORACLE-FINANCIALS SEVERITY`), "Nagios text": severityIn(o.nagios, list+"/x is "+c.state+` \(SEVERITY`),
-		"exit code": o.exited(), "index": severityIn(o.index, `\(SEVERITY\) (?:Directory|Signer) x `), "notification": o.notified(),
-		"report": severityIn(o.report, `"name":"x",[^}]*?"severity":"SEVERITY"`),
-	}
-
-	if c.kind == estate.KindSigner {
-		answers["metric"] = severityIn(o.metrics, `signer_severity\{.*severity="SEVERITY"`)
-	} else if c.state != "of_a_newer_engine" && !matches(o.metrics, `directory_state\{.*state="`+c.state+`"\} 1`) {
-		t.Errorf("the metric lacks the state %s, from which the alerts take their severity", c.state)
-	}
-
-	for _, name := range []string{"report", "metric"} { // these also list what has not been used yet
-		if answers[name] == account.SeverityUnknown && c.severity == ok && c.state != "ok" {
-			delete(answers, name)
-		}
-	}
-
-	agree(t, "severity", c.severity, answers)
-}
-
 // Every output gets the same mount, and must say the same about it.
 func TestOutputsAgree(t *testing.T) {
 	t.Parallel()
-	checks := map[string]func(*testing.T){}
 	for name, c := range statusCases() {
-		checks[name] = c.check
-	}
-
-	for _, c := range serviceCases() {
-		checks[fmt.Sprint(c.kind, " ", c.state)] = c.check
-	}
-
-	for name, check := range checks {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				time.Sleep(time.Until(pagetest.Now())) // the page and the metrics read the clock
-				check(t)
+				c.check(t)
 			})
 		})
 	}
+}
+
+// The agent shows the severity that a newer engine gives a state, even if the agent does not know that state.
+func TestOutputsShowDirectoryOfNewerEngine(t *testing.T) {
+	t.Parallel()
+	directory := pagetest.Directory("x").With(fields{"state": "asleep", "reason": "sleeping", "severity": critical})
+	o := outputsAt(t, pagetest.Mount(t, "m", []fields{directory}, pagetest.OK("gl")), pagetest.Now())
+
+	agree(t, "severity", critical, map[string]account.Severity{
+		"table":        severityIn(o.table, "directories/x: asleep, SEVERITY"),
+		"exit code":    o.exited(),
+		"index":        severityIn(o.index, `\(SEVERITY\) Directory x `),
+		"notification": o.notified(),
+	})
 }

@@ -49,37 +49,6 @@ func at(text string) *time.Time {
 	return &moment
 }
 
-// A failed rotation is shown unless the directory has a worse problem, until a rotation succeeds or an operator resolves it.
-func TestDirectoryStanding(t *testing.T) {
-	t.Parallel()
-	const refused = "policy_refused: adjust it"
-	for name, row := range map[string]struct {
-		directory estate.Directory
-		want      account.DirectoryState
-	}{
-		"it works":                         {estate.Directory{State: account.DirectoryOK}, account.DirectoryOK},
-		"it works, and a rotation failed":  {estate.Directory{State: account.DirectoryOK, RotationError: refused}, estate.DirectoryRotationFailed},
-		"unchecked, and a rotation failed": {estate.Directory{State: account.DirectoryUnchecked, RotationError: refused}, estate.DirectoryRotationFailed},
-		"a person ended the rotation": {
-			estate.Directory{State: account.DirectoryOK, RotationError: "stopped_by_person: a person ended it"},
-			account.DirectoryOK,
-		},
-		"rejected, and a rotation failed": {estate.Directory{State: account.DirectoryRejected, RotationError: refused}, account.DirectoryRejected},
-		"held by an open rotation": {
-			estate.Directory{State: account.DirectoryHeld, RotationPhase: account.PhaseSent, RotationError: "answer_lost: soon"},
-			account.DirectoryHeld,
-		},
-		"unresolved rotation": {
-			estate.Directory{State: account.DirectoryHeld, RotationPhase: account.PhaseUnresolved, RotationError: "outcome_unknown: read"},
-			estate.DirectoryUnresolved,
-		},
-	} {
-		if got := row.directory.DisplayState(); got != row.want {
-			t.Errorf("%s: got %s, want %s", name, got, row.want)
-		}
-	}
-}
-
 func TestReadReport(t *testing.T) {
 	t.Parallel()
 	got, err := estate.ParseReportPage("team/oracle-financials", []byte(page))

@@ -1,10 +1,6 @@
 package estate
 
-import (
-	"time"
-
-	"vault-plugin-secrets-oracle-financials/account"
-)
+import "vault-plugin-secrets-oracle-financials/account"
 
 // SignerOrDirectoryKind says whether a SignerOrDirectoryStatus is a directory or a signer.
 type SignerOrDirectoryKind string
@@ -22,6 +18,7 @@ type SignerOrDirectoryStatus struct {
 	Name          string                `json:"name"`
 	State         string                `json:"state"` // the result of DisplayState
 	Severity      account.Severity      `json:"severity"`
+	Reason        string                `json:"reason"`
 	Message       string                `json:"message"`
 	RepairCommand string                `json:"action,omitempty"` // the repair as a shell command
 }
@@ -43,17 +40,17 @@ func (s SignerOrDirectoryStatus) Serves(status Status) bool {
 }
 
 // ServicesInTrouble returns the mount's signers and directories that need attention.
-func (m Mount) ServicesInTrouble(now time.Time) []SignerOrDirectoryStatus {
+func (m Mount) ServicesInTrouble() []SignerOrDirectoryStatus {
 	var services []SignerOrDirectoryStatus
-	severities := m.SignerSeverities(now)
 	for _, s := range m.Signers {
-		if severity := severities[s.Name]; NeedsAttention(severity) {
+		if NeedsAttention(s.Severity) {
 			services = append(services, SignerOrDirectoryStatus{
 				Mount:         m.Path,
 				Kind:          KindSigner,
 				Name:          s.Name,
-				State:         string(s.DisplayState(now)),
-				Severity:      severity,
+				State:         string(s.DisplayState()),
+				Severity:      s.Severity,
+				Reason:        string(s.Reason),
 				Message:       s.Message,
 				RepairCommand: s.RepairCommand,
 			})
@@ -61,16 +58,16 @@ func (m Mount) ServicesInTrouble(now time.Time) []SignerOrDirectoryStatus {
 	}
 
 	for _, d := range m.Directories {
-		if severity := d.Severity(); NeedsAttention(severity) {
-			message, action := d.Advice()
+		if NeedsAttention(d.Severity) {
 			services = append(services, SignerOrDirectoryStatus{
 				Mount:         m.Path,
 				Kind:          KindDirectory,
 				Name:          d.Name,
 				State:         string(d.DisplayState()),
-				Severity:      severity,
-				Message:       message,
-				RepairCommand: action,
+				Severity:      d.Severity,
+				Reason:        string(d.Reason),
+				Message:       d.Message,
+				RepairCommand: d.RepairCommand,
 			})
 		}
 	}

@@ -22,7 +22,7 @@ func (d Directory) BrieflyUnreachable(now time.Time) bool { return mayBeTransien
 
 // BrieflyUnreachable reports whether the signer is unreachable, and that is not known to last.
 func (s Signer) BrieflyUnreachable(now time.Time) bool {
-	return s.DisplayState(now) == account.SignerUnreachable && mayBeTransient(s.Failures, now)
+	return s.Reason == account.SignerReasonUnreachable && mayBeTransient(s.Failures, now)
 }
 
 // TransientModuleFaultsByName returns the names of the integrations whose problem is a module's error that may be transient: neither their

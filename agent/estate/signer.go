@@ -16,6 +16,8 @@ type Signer struct {
 	URL           string                 `json:"url"` // the identity domain's URL
 	Directory     string                 `json:"directory"`
 	State         account.SignerState    `json:"state"`
+	Severity      account.Severity       `json:"severity"`
+	Reason        account.SignerReason   `json:"reason"`
 	Disabled      bool                   `json:"disabled"`
 	StateSince    *time.Time             `json:"state_since"`
 	Message       string                 `json:"message"`
@@ -99,77 +101,38 @@ func (s Signer) CertificateWarnFrom() *time.Time {
 	return &due
 }
 
-// States that the agent derives from the expiry of a signer's certificate.
+// The names that alerts and the page use for the reasons that a signer's state does not show.
 const (
-	// SignerCertificateExpiring means that the certificate expires soon, and the identity domain does not trust its replacement yet.
-	SignerCertificateExpiring = account.SignerState(account.ReasonCertificateExpiring)
-	SignerCertificateExpired  = account.SignerState(account.ReasonCertificateExpired)
+	SignerDisabled            account.SignerState = "disabled"
+	SignerCertificateExpiring account.SignerState = "certificate_expiring"
+	SignerCertificateExpired  account.SignerState = "certificate_expired"
 )
 
-// SignerDisabled is the result of Signer.DisplayState for a signer that is disabled in Vault.
-const SignerDisabled account.SignerState = "disabled"
-
-// DisplayState returns the state to display: s.State, unless the signer is disabled or its certificate is overdue for renewal.
-func (s Signer) DisplayState(now time.Time) account.SignerState {
-	ends := s.CertificateExpiry()
-	due := s.CertificateWarnFrom()
-	switch {
-	case s.Disabled:
+// DisplayState returns the name under which the outputs show the engine's reason. That is s.State, unless the signer is disabled or the
+// reason concerns its certificate.
+func (s Signer) DisplayState() account.SignerState {
+	switch s.Reason { //nolint:exhaustive // the state names the others
+	case account.SignerReasonDisabled:
 		return SignerDisabled
-	case ends != nil && !now.Before(*ends):
+	case account.SignerReasonCertificateExpired:
 		return SignerCertificateExpired
-	case s.State == account.SignerOK && due != nil && !now.Before(*due):
+	case account.SignerReasonCertificateExpiring:
 		return SignerCertificateExpiring
 	}
-
 	return s.State
 }
 
 // DisplayStateSince returns the time at which the signer entered the state that DisplayState reports, or zero if that is unknown.
-func (s Signer) DisplayStateSince(now time.Time) time.Time {
-	since := s.StateSince
-	switch s.DisplayState(now) { //nolint:exhaustive // the others are the engine's own states
-	case SignerDisabled:
-		since = nil
-	case SignerCertificateExpired:
-		since = s.CertificateExpiry()
-	case SignerCertificateExpiring:
-		since = s.CertificateWarnFrom()
+func (s Signer) DisplayStateSince() time.Time {
+	switch s.Reason { //nolint:exhaustive // the others begin with the state
+	case account.SignerReasonDisabled:
+		return time.Time{}
+	case account.SignerReasonCertificateExpired:
+		return orZero(s.CertificateExpiry())
+	case account.SignerReasonCertificateExpiring:
+		return orZero(s.CertificateWarnFrom())
 	}
-	return orZero(since)
-}
-
-// SignerSeverity returns the severity of a signer's state, as returned by Signer.DisplayState.
-func SignerSeverity(state account.SignerState) account.Severity {
-	switch state {
-	case account.SignerOK:
-		return account.SeverityOK
-	case account.SignerRefused, SignerCertificateExpired:
-		return account.SeverityCritical
-	case account.SignerUnreachable, SignerCertificateExpiring, SignerDisabled:
-		return account.SeverityWarning
-	case account.SignerUnproven: // the signer is still being set up
-	}
-	return account.SeverityUnknown
-}
-
-// SignerSeverities returns the severity of each signer by name. A signer is raised to critical if it makes any integration critical,
-// because the agent reports the faulty signer in place of the affected integrations.
-func (m Mount) SignerSeverities(now time.Time) map[string]account.Severity {
-	all := make(map[string]account.Severity, len(m.Signers))
-	for _, signer := range m.Signers {
-		all[signer.Name] = SignerSeverity(signer.DisplayState(now))
-	}
-
-	for _, status := range m.Statuses {
-		if status.Severity != account.SeverityCritical {
-			continue
-		}
-		if signer := status.FaultySigner(); signer != "" {
-			all[signer] = account.SeverityCritical
-		}
-	}
-	return all
+	return orZero(s.StateSince)
 }
 
 // IntegrationCountBySigner returns the number of the mount's integrations that use each signer.
@@ -193,18 +156,11 @@ func (s Status) SignerName() string {
 
 // FaultySigner returns the signer's name if the signer is the only cause of the integration's problem. Otherwise it returns "".
 func (s Status) FaultySigner() string {
-	if s.Token == nil {
+	if s.Token == nil || !s.Token.Reason.BlamesSigner() {
 		return ""
 	}
-	causedByToken := s.Reason == s.Token.Reason || s.Reason == account.ReasonTokenTrouble
-	if !causedByToken {
+	if s.Reason != s.Token.Reason && s.Reason != account.ReasonTokenTrouble {
 		return ""
 	}
-
-	switch s.Token.Reason {
-	case account.ReasonSignerTrouble, account.ReasonSignerDisabled, account.ReasonCertificateExpiring, account.ReasonCertificateExpired:
-		return s.Token.Signer
-	default:
-		return ""
-	}
+	return s.Token.Signer
 }

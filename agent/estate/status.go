@@ -31,14 +31,15 @@ type Status struct {
 	Policy          string   `json:"policy"`
 	SelectedModules []string `json:"modules_selected"`
 
-	Owner       string       `json:"owner"`
-	Description string       `json:"description"`
-	Directory   string       `json:"directory"`
-	Disabled    bool         `json:"disabled"`                   // disabled in Vault, as opposed to in Oracle
-	PausedUntil *time.Time   `json:"paused_until"`               // the end of a pause of the checks, or nil
-	AutoRotate  *bool        `json:"auto_rotate"`                // false if scheduled rotation is turned off; nil means true
-	Frozen      bool         `json:"disable_automated_rotation"` // a freeze holds the scheduled rotation back
-	RolesChange *RolesChange `json:"roles_change"`               // the last change in the past 35 days, or nil
+	Owner               string       `json:"owner"`
+	Description         string       `json:"description"`
+	Directory           string       `json:"directory"`
+	Disabled            bool         `json:"disabled"`                   // disabled in Vault, as opposed to in Oracle
+	PausedUntil         *time.Time   `json:"paused_until"`               // the end of a pause of the checks, or nil
+	AutoRotate          *bool        `json:"auto_rotate"`                // false if scheduled rotation is turned off; nil means true
+	AutoRotateAvailable bool         `json:"auto_rotate_available"`      // turning it on would schedule a rotation
+	Frozen              bool         `json:"disable_automated_rotation"` // a freeze holds the scheduled rotation back
+	RolesChange         *RolesChange `json:"roles_change"`               // the last change in the past 35 days, or nil
 
 	Rules             PasswordRules `json:"rules"`
 	Expiry            *time.Time    `json:"password_expiry_time"`
@@ -98,6 +99,9 @@ type Status struct {
 	Standby *Status `json:"standby"` // the other account of a pair, or nil; only the fields about one account are set
 
 	PasswordInvalidated bool `json:"password_invalidated"` // the password was removed from Vault and also made unusable in Oracle
+
+	// DirectoryExpiring means that the only cause of configuration_trouble is the expiry of the directory's own password.
+	DirectoryExpiring bool `json:"directory_password_expiring"`
 
 	FormerUsernames []string `json:"former_usernames"` // users that have left the integration
 

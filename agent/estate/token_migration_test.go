@@ -2,7 +2,6 @@ package estate_test
 
 import (
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -62,42 +61,5 @@ func TestRecentReadersOmitsOldReads(t *testing.T) {
 	old := estate.PasswordReader{Name: "b", LastReadAt: now.Add(-account.UsageWindow)}
 	if diff := cmp.Diff([]estate.PasswordReader{late}, estate.PasswordUsage{Readers: []estate.PasswordReader{late, old}}.RecentReaders(now)); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
-	}
-}
-
-func TestSignerStanding(t *testing.T) {
-	t.Parallel()
-	now := *at("2026-12-01T00:00:00Z")
-	signer := func(state account.SignerState, left time.Duration) estate.Signer {
-		ends := now.Add(left)
-		return estate.Signer{State: state, RenewBefore: 30 * 86400, Certificates: []estate.Certificate{
-			{Phase: account.KeyRetired, NotAfter: &now},
-			{Phase: account.KeyCurrent, NotAfter: &ends},
-			{Phase: account.KeyNext, NotAfter: at("2027-12-01T00:00:00Z")},
-		}}
-	}
-
-	for name, row := range map[string]struct {
-		signer   estate.Signer
-		want     account.SignerState
-		severity account.Severity
-	}{
-		"not trusted yet": {
-			estate.Signer{
-				State: account.SignerUnproven, Certificates: []estate.Certificate{{Phase: account.KeyNext, NotAfter: &now}},
-			},
-			account.SignerUnproven, account.SeverityUnknown,
-		},
-		"healthy":                            {signer(account.SignerOK, 300*account.Day), account.SignerOK, account.SeverityOK},
-		"next certificate created today":     {signer(account.SignerOK, 29*account.Day+1), account.SignerOK, account.SeverityOK},
-		"next certificate still not trusted": {signer(account.SignerOK, 29*account.Day), estate.SignerCertificateExpiring, account.SeverityWarning},
-		"refused outranks expiring":          {signer(account.SignerRefused, 9*account.Day), account.SignerRefused, account.SeverityCritical},
-		"unreachable outranks expiring":      {signer(account.SignerUnreachable, 9*account.Day), account.SignerUnreachable, account.SeverityWarning},
-		"expired outranks refused":           {signer(account.SignerRefused, 0), estate.SignerCertificateExpired, account.SeverityCritical},
-		"of a newer engine":                  {estate.Signer{State: "asleep"}, "asleep", account.SeverityUnknown},
-	} {
-		if got := row.signer.DisplayState(now); got != row.want || estate.SignerSeverity(got) != row.severity {
-			t.Errorf("%s: got %s, %s", name, got, estate.SignerSeverity(got))
-		}
 	}
 }

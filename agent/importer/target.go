@@ -52,7 +52,7 @@ func Import(
 	// Each task is named after its row or KV path. Its result gets the integration's name instead, unless that name may be a misplaced
 	// password.
 	report := fleet.Report{Results: run(ctx, tasks), Notes: source.Notes}
-	exampleName := ""
+	importsAny := false
 	for i, u := range source.Users {
 		result := &report.Results[i]
 		switch s, found := t.integrationOf(u); {
@@ -60,10 +60,10 @@ func Import(
 			result.Name = s.Name
 		case result.Outcome == fleet.Done:
 			result.Name = u.integrationName()
-			exampleName = u.integrationName()
+			importsAny = true
 		case result.Outcome == fleet.Planned:
 			result.Name = cmp.Or(u.nameUnlessPasswordLike(), u.Where)
-			exampleName = cmp.Or(u.nameUnlessPasswordLike(), "NAME")
+			importsAny = true
 		default:
 			result.Name = cmp.Or(u.nameForFailureMessage(), u.Where)
 		}
@@ -74,9 +74,9 @@ func Import(
 		}
 	}
 
-	if exampleName != "" {
-		report.Notes = append(report.Notes, "Imported users do not rotate. Turn rotation on for each once its applications read from this "+
-			"engine, as in `"+estate.AgentCommandLine("set", t.mount, exampleName)+" auto_rotate=true`.")
+	if importsAny {
+		report.Notes = append(report.Notes, "Imported users do not rotate. Once the applications of a user read from this engine, "+
+			"docs/rotation.md shows how to schedule its rotation.")
 	}
 	if slices.ContainsFunc(source.Users, t.getsDefaultModule) {
 		report.Notes = append(report.Notes, "The engine tries only the module GL for users without modules, and refuses those that may not read it. "+

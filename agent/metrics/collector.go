@@ -103,7 +103,7 @@ func (s scrape) emitMount(mount estate.Mount) {
 
 	for _, status := range mount.Statuses {
 		s.emitIntegration(mount.Path, status.Name, status)
-		if mount.ExpiringDirectoryCausing(status) != "" {
+		if status.DirectoryExpiring {
 			s.emitGauge(s.descs.directoryExpiring, 1, mount.Path, status.Name)
 		}
 	}
@@ -132,13 +132,12 @@ func (s scrape) emitTokenMigration(label string, mount estate.Mount) {
 	}
 
 	s.emitTimestamp(s.descs.passwordLoginDeadline, mount.PasswordLoginDeadline, label)
-	severities := mount.SignerSeverities(s.now)
 	for _, signer := range mount.Signers {
 		name := signer.Name
 		for _, state := range account.SignerStates() {
 			s.emitGauge(s.descs.signerState, boolValue(signer.State == state), label, name, string(state))
 		}
-		s.emitGauge(s.descs.signerSeverity, 1, label, name, string(severities[signer.Name]))
+		s.emitGauge(s.descs.signerSeverity, 1, label, name, string(signer.Severity))
 		s.emitTimestamp(s.descs.certificateExpiry, signer.CertificateExpiry(), label, name)
 		s.emitTimestamp(s.descs.certificateWarnFrom, signer.CertificateWarnFrom(), label, name)
 	}

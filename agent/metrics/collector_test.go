@@ -127,11 +127,12 @@ func TestScrapeHasEverySeries(t *testing.T) {
 
 	mount.Directories = []estate.Directory{
 		{Name: "prod", State: account.DirectoryRejected},
-		{Name: "test", State: account.DirectoryOK, RotationPhase: account.PhaseUnresolved},
-		{Name: "old", State: account.DirectoryOK, RotationError: "policy_refused: no"},
+		{Name: "test", State: account.DirectoryOK, Reason: account.DirectoryReasonUnresolved},
+		{Name: "old", State: account.DirectoryOK, Reason: account.DirectoryReasonRotationFailed},
 	}
 
 	mount.Signers = []estate.Signer{signer("fin", account.SignerRefused, 2000), {Name: "new", State: account.SignerUnproven}}
+	mount.Signers[0].Severity, mount.Signers[1].Severity = account.SeverityCritical, account.SeverityUnknown
 	mount.IntegrationCountByAccess, mount.PasswordLoginDeadline = map[account.AccessKind]int{account.AccessBoth: 1}, unixTime(8)
 
 	series := scrape(t, &fakeSource{

@@ -7,7 +7,6 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
-	"vault-plugin-secrets-oracle-financials/agent/notify"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
@@ -99,15 +98,15 @@ func TestIncidentsOfSignersDirectoriesAndMountsHaveActions(t *testing.T) {
 	mount.Sweep.LagSeconds = 3600
 	mount.Directories = []estate.Directory{
 		{Mount: "m", Name: "a", State: account.DirectoryRejected, RepairCommand: "the directory's"},
-		{Mount: "m", Name: "b", State: account.DirectoryOK, RotationError: "rejected: no"},
+		{Mount: "m", Name: "b", State: account.DirectoryOK, RotationError: "rejected: no", RepairCommand: "the rotation's"},
 	}
 
 	var got []string
-	for _, incident := range notify.FindingsOf(snapshot, nil, start).Incidents {
+	for _, incident := range findingsOf(snapshot, nil, start).Incidents {
 		got = append(got, incident.RepairCommand)
 	}
 
-	if strings.Join(got, ", ") != "the directory's, vault write -f m/directories/b/rotate, the signer's, vault write -f m/sweep" {
+	if strings.Join(got, ", ") != "the directory's, the rotation's, the signer's, vault write -f m/sweep" {
 		t.Errorf("got %q", got)
 	}
 }

@@ -53,7 +53,7 @@ func alertsAfter(t *testing.T, steps []step) alertsByLabels {
 	for _, s := range steps {
 		now := start.Add(s.at)
 		down = down.After(s.now, now)
-		findings := notify.FindingsOf(s.now, down, now)
+		findings := findingsOf(s.now, down, now)
 
 		var messages []receiver.Message
 		messages, sentLog = notify.NextMessages(sentLog, findings, to.Settings, now)

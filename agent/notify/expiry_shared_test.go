@@ -40,7 +40,7 @@ func (s *subscriber) follow(period time.Duration, snapshot func(now time.Time) e
 	settings.Type = s.kind
 	for end := s.now.Add(period); s.now.Before(end); s.now = s.now.Add(10 * time.Minute) {
 		var sent []receiver.Message
-		sent, s.sentLog = notify.NextMessages(s.sentLog, notify.FindingsOf(snapshot(s.now), nil, s.now), settings, s.now)
+		sent, s.sentLog = notify.NextMessages(s.sentLog, findingsOf(snapshot(s.now), nil, s.now), settings, s.now)
 		all = append(all, sent...)
 	}
 	return all

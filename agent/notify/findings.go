@@ -36,19 +36,18 @@ func (d MountDownTimes) After(snapshot estate.Snapshot, now time.Time) MountDown
 // FindingsOf returns the incidents and upcoming expiries in snapshot. For an unreadable mount it uses the last known data.
 func FindingsOf(snapshot estate.Snapshot, down MountDownTimes, now time.Time) Findings {
 	f := Findings{
-		IncidentKeysToKeepOpen:     map[string]bool{},
-		ExplainedByDirectoryExpiry: map[string]bool{},
-		NeverReadMounts:            map[string]bool{},
-		ConfiguredMounts:           map[string]bool{},
-		EmptyMounts:                map[string]bool{},
-		VerifiedAt:                 map[string]time.Time{},
-		StatesByKey:                map[string]string{},
-		PauseMessages:              map[string]string{},
-		PasswordDatesByKey:         map[string]PasswordDates{},
-		HasNoPasswordByKey:         map[string]bool{},
-		NamespaceByMount:           map[string]string{},
-		PasswordEndDateByMount:     map[string]time.Time{},
-		snapshot:                   snapshot,
+		IncidentKeysToKeepOpen: map[string]bool{},
+		NeverReadMounts:        map[string]bool{},
+		ConfiguredMounts:       map[string]bool{},
+		EmptyMounts:            map[string]bool{},
+		VerifiedAt:             map[string]time.Time{},
+		StatesByKey:            map[string]string{},
+		PauseMessages:          map[string]string{},
+		PasswordDatesByKey:     map[string]PasswordDates{},
+		HasNoPasswordByKey:     map[string]bool{},
+		NamespaceByMount:       map[string]string{},
+		PasswordEndDateByMount: map[string]time.Time{},
+		snapshot:               snapshot,
 	}
 
 	for _, mount := range snapshot.Mounts {
@@ -104,7 +103,7 @@ func (f *Findings) addMount(mount estate.Mount, down MountDownTimes, now time.Ti
 	failing := failingByHost{}
 	faults := incidentSuppressors{failingSigners: f.addSigners(mount, failing, now), briefModuleErrors: mount.TransientModuleFaultsByName(now)}
 	for _, status := range mount.Statuses {
-		f.addIntegration(mount, status, failing, faults, now)
+		f.addIntegration(status, failing, faults, now)
 		f.addRoleChange(status, now)
 	}
 	for _, directory := range mount.Directories {

@@ -19,7 +19,7 @@ func (f *Findings) addDirectory(directory estate.Directory, failing failingByHos
 	}
 
 	f.addDirectoryExpiry(key, name, directory, now)
-	if !estate.NeedsAttention(directory.Severity()) {
+	if !estate.NeedsAttention(directory.Severity) {
 		return
 	}
 
@@ -34,16 +34,17 @@ func (f *Findings) addDirectory(directory estate.Directory, failing failingByHos
 	}
 
 	incident := Incident{
-		Key:       key,
-		State:     string(standing),
-		Severity:  directory.Severity(),
-		Title:     f.entryTitle(directory.Mount, name, directory.URL, withSpaces(string(standing))),
-		Mount:     directory.Mount,
-		Name:      name,
-		ServerURL: directory.URL,
+		Key:           key,
+		State:         string(standing),
+		Severity:      directory.Severity,
+		Title:         f.entryTitle(directory.Mount, name, directory.URL, withSpaces(string(standing))),
+		Text:          directory.Message,
+		RepairCommand: directory.RepairCommand,
+		Mount:         directory.Mount,
+		Name:          name,
+		ServerURL:     directory.URL,
 	}
-	incident.Text, incident.RepairCommand = directory.Advice()
-	if standing == estate.DirectorySecretOld { // as for an integration, whose reminders it shares
+	if standing == estate.DirectorySecretOld || standing == estate.DirectoryExpiryUnknown { // as for an integration, whose reminders it shares
 		incident.State = string(account.DirectoryOK)
 		incident.Reason = string(directory.Reason)
 	}

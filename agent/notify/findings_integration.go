@@ -14,7 +14,7 @@ import (
 const unconfirmedAfter = 2 * time.Minute
 
 // addIntegration records an integration's state and expiry, and adds an incident if it has a problem that nothing else reports.
-func (f *Findings) addIntegration(mount estate.Mount, status estate.Status, failing failingByHost, faults incidentSuppressors, now time.Time) {
+func (f *Findings) addIntegration(status estate.Status, failing failingByHost, faults incidentSuppressors, now time.Time) {
 	key := keyOf("integration", status.Mount, status.Name)
 	f.StatesByKey[key] = string(status.State)
 	f.noteVerified(key, status.StateSince, status.LastCheck)
@@ -39,9 +39,8 @@ func (f *Findings) addIntegration(mount estate.Mount, status estate.Status, fail
 		f.IncidentKeysToKeepOpen[key] = true
 	case status.Reason == account.ReasonExpiring && (expiryIsCritical || status.RotatesInTime(now) || status.FreezeDefersReminder(now)):
 		// No warning is needed: a critical expiry reminder is sent instead, a rotation will replace the password in time, or it is too early.
-	case mount.ExpiringDirectoryCausing(status) != "":
+	case status.DirectoryExpiring:
 		// The directory's own password is expiring, and the reminders about that password report the problem.
-		f.ExplainedByDirectoryExpiry[key] = true
 	case faults.failingSigners[signer]:
 		// The signer is reported once, not for each of its integrations. An earlier incident of the integration stays open meanwhile,
 		// unless the integration is ok or expiring.

@@ -10,6 +10,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/estate/estatetest"
 	"vault-plugin-secrets-oracle-financials/agent/notify"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
@@ -45,6 +46,7 @@ func TestTeamHearsOfItsDirectoriesSignersAndRoles(t *testing.T) {
 			mount.Directories = append(mount.Directories, estate.Directory{Mount: "m", Name: name, State: account.DirectoryHeld})
 			mount.Signers = append(mount.Signers, estate.Signer{Mount: "m", Name: name, State: account.SignerRefused})
 		}
+		*mount = estatetest.Judged(*mount, start)
 		o.QueueNewMessages(start.Add(after))
 	}
 

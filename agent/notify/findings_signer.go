@@ -17,22 +17,20 @@ func (f *Findings) addSigners(mount estate.Mount, failing failingByHost, now tim
 		return troubled
 	}
 
-	severities := mount.SignerSeverities(now)
 	integrations := mount.IntegrationCountBySigner()
 	for _, signer := range mount.Signers {
 		key := keyOf("signer", signer.Mount, signer.Name)
-		standing := signer.DisplayState(now)
+		standing := signer.DisplayState()
 		f.StatesByKey[key] = string(standing)
 		f.noteVerified(key, signer.StateSince, signer.LastSuccess)
 
-		severity := severities[signer.Name]
-		if !estate.NeedsAttention(severity) && !signer.CertificateUrgent(now) {
+		if !estate.NeedsAttention(signer.Severity) && !signer.CertificateUrgent(now) {
 			continue
 		}
 		troubled[signer.Name] = true
 
 		// An unreachable signer joins its host's outage, unless that message would omit an expiring certificate.
-		incident := f.signerIncident(key, signer, severity, integrations[signer.Name], now)
+		incident := f.signerIncident(key, signer, integrations[signer.Name], now)
 		if standing == account.SignerUnreachable && !signer.CertificateUrgent(now) {
 			incident.SuspectedUnreachable = signer.BrieflyUnreachable(now)
 			failing.add(incident)
@@ -44,9 +42,9 @@ func (f *Findings) addSigners(mount estate.Mount, failing failingByHost, now tim
 }
 
 // signerIncident returns the incident of a signer in trouble, which the given number of integrations use.
-func (f *Findings) signerIncident(key string, signer estate.Signer, severity account.Severity, integrations int, now time.Time) Incident {
+func (f *Findings) signerIncident(key string, signer estate.Signer, integrations int, now time.Time) Incident {
 	name := "signers/" + signer.Name
-	standing := signer.DisplayState(now)
+	standing := signer.DisplayState()
 	if signer.BrieflyUnreachable(now) && signer.CertificateUrgent(now) { // a brief failure does not replace the certificate's alert
 		standing = estate.SignerCertificateExpiring
 	}
@@ -54,14 +52,14 @@ func (f *Findings) signerIncident(key string, signer estate.Signer, severity acc
 	incident := Incident{
 		Key:           key,
 		State:         string(standing),
-		Severity:      severity,
+		Severity:      signer.Severity,
 		Title:         f.entryTitle(signer.Mount, name, signer.URL, withSpaces(string(standing))),
 		Text:          signer.Message + fmt.Sprintf(" Integrations that use it: %d.", integrations),
 		RepairCommand: signer.RepairCommand,
 		Mount:         signer.Mount,
 		Name:          name,
 		ServerURL:     signer.URL,
-		Since:         signer.DisplayStateSince(now),
+		Since:         signer.DisplayStateSince(),
 	}
 
 	// The last days before a certificate expires are critical, as for a password. If the signer shows another state, the text adds the date
@@ -71,7 +69,7 @@ func (f *Findings) signerIncident(key string, signer estate.Signer, severity acc
 		if standing != estate.SignerCertificateExpiring {
 			incident.Reason = string(account.ReasonCertificateExpiring)
 		}
-		if signer.DisplayState(now) != estate.SignerCertificateExpiring {
+		if signer.DisplayState() != estate.SignerCertificateExpiring {
 			incident.Text += " Its certificate expires on " + clock.Stamp(*signer.CertificateExpiry()) + "."
 		}
 	}

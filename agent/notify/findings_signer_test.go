@@ -67,7 +67,7 @@ func TestFailingSignerIsOneIncident(t *testing.T) {
 		"a signer that nobody reports": {snapshotOf(users[0]), map[string]string{"gl: unreachable": "warning"}},
 	} {
 		got := map[string]string{}
-		for _, i := range notify.FindingsOf(row.snapshot, nil, start).AllIncidents() {
+		for _, i := range findingsOf(row.snapshot, nil, start).AllIncidents() {
 			got[shortTitle(i.Title)] = string(i.Severity)
 		}
 		if diff := cmp.Diff(row.want, got); diff != "" {
@@ -75,7 +75,7 @@ func TestFailingSignerIsOneIncident(t *testing.T) {
 		}
 	}
 
-	refused := notify.FindingsOf(withSigner(account.SignerRefused, year, users...), nil, start).AllIncidents()[0]
+	refused := findingsOf(withSigner(account.SignerRefused, year, users...), nil, start).AllIncidents()[0]
 	if want := "Do this. Integrations that use it: 3."; refused.Text != want || refused.Name != "signers/fin" || refused.ServerURL != domain {
 		t.Errorf("got %+v", refused)
 	}
@@ -97,7 +97,7 @@ func TestSignerIncidentStartTime(t *testing.T) {
 	} {
 		snapshot := withSigner(row.state, row.left)
 		snapshot.Mounts[0].Signers[0].StateSince = &began
-		if got := notify.FindingsOf(snapshot, nil, start).AllIncidents()[0].Since; !got.Equal(row.want) {
+		if got := findingsOf(snapshot, nil, start).AllIncidents()[0].Since; !got.Equal(row.want) {
 			t.Errorf("%s: since %v, want %v", name, got, row.want)
 		}
 	}
@@ -113,7 +113,7 @@ func TestSignerIncidentIsSentOnceAndResolved(t *testing.T) {
 	} {
 		now := start.Add(time.Duration(minute) * time.Minute)
 		var messages []receiver.Message
-		messages, told = notify.NextMessages(told, notify.FindingsOf(withSigner(state, 365*day), nil, now), to, now)
+		messages, told = notify.NextMessages(told, findingsOf(withSigner(state, 365*day), nil, now), to, now)
 		for _, m := range messages {
 			got = append(got, string(m.Kind)+" "+shortTitle(m.Title)+": "+m.Text)
 		}

@@ -66,11 +66,10 @@ func TestLookFindsIncidents(t *testing.T) {
 		},
 		"a directory whose rotation failed": {snapshot: mount(func(m *estate.Mount) {
 			m.Directories = []estate.Directory{{
-				Mount: "m", Name: "idm", URL: pod, State: account.DirectoryOK, Message: "Answers.",
+				Mount: "m", Name: "idm", URL: pod, State: account.DirectoryOK, Message: "Rotate it again.",
 				RotationError: "policy_refused: Oracle refused it: adjust the policy",
 			}}
-		}), title: "directories/idm: rotation failed", severity: account.SeverityWarning, text: "Applications are not affected yet. " +
-			"The directory's own password was not rotated: Oracle refused it: adjust the policy. Solve that, then let a Vault administrator rotate it again."},
+		}), title: "directories/idm: rotation failed", severity: account.SeverityWarning, text: "Rotate it again."},
 		"a mount that is away for a moment": {snapshot: mount(func(m *estate.Mount) { m.Up = false }), down: 5*time.Minute - 1},
 		"a mount that stays away": {
 			mount(func(m *estate.Mount) { m.Up, m.ReadFault = false, "Unseal it." }), 5 * time.Minute, "m: cannot be read",
@@ -86,7 +85,7 @@ func TestLookFindsIncidents(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			seen := notify.FindingsOf(row.snapshot, notify.MountDownTimes{"m": start.Add(-row.down)}, start)
+			seen := findingsOf(row.snapshot, notify.MountDownTimes{"m": start.Add(-row.down)}, start)
 			if row.title == "" {
 				if len(seen.AllIncidents()) > 0 {
 					t.Errorf("got %+v", seen.AllIncidents())
@@ -121,7 +120,7 @@ func TestOutageIsOneIncidentPerMountAndHost(t *testing.T) {
 		Statuses: []estate.Status{integration("a", unreachable, 1, func(s *estate.Status) { s.Mount = "n" })},
 	})
 	got := map[string]int{}
-	for _, i := range notify.FindingsOf(snapshot, nil, start).AllIncidents() {
+	for _, i := range findingsOf(snapshot, nil, start).AllIncidents() {
 		got[i.Key] = len(i.Members)
 	}
 
@@ -141,7 +140,7 @@ func TestExpiryThresholds(t *testing.T) {
 		day: 1, 1: 1, 0: 0, -day: 0,
 	} {
 		got := 0
-		for _, e := range notify.FindingsOf(snapshotOf(integration("gl", ok, 1, expires(start.Add(left)))), nil, start).Expiries {
+		for _, e := range findingsOf(snapshotOf(integration("gl", ok, 1, expires(start.Add(left)))), nil, start).Expiries {
 			got = e.ThresholdDays
 		}
 		if got != want {

@@ -160,9 +160,6 @@ type Findings struct {
 	// signer or an unreadable mount hides the state, or the state does not justify an incident yet. An earlier incident with such a key
 	// stays open.
 	IncidentKeysToKeepOpen map[string]bool
-	// ExplainedByDirectoryExpiry is the set of integrations whose configuration trouble is that their directory's own password is expiring. The
-	// directory's reminders report that, so they get no incident. An earlier incident stays open only if its reason is configuration trouble.
-	ExplainedByDirectoryExpiry map[string]bool
 	// NeverReadMounts is the set of mounts that the agent has not read yet. Incidents recorded for them before a restart stay open.
 	NeverReadMounts  map[string]bool
 	ConfiguredMounts map[string]bool

@@ -19,7 +19,7 @@ func TestFlappingGroupIsDampedAsOneIncident(t *testing.T) {
 		now := start.Add(time.Duration(i) * 30 * time.Minute)
 		state := []account.State{limited, ok}[i%2]
 		var messages []receiver.Message
-		messages, told = notify.NextMessages(told, notify.FindingsOf(snapshotOf(many(12, state, int64(i+1))...), nil, now), defaultReceiver(), now)
+		messages, told = notify.NextMessages(told, findingsOf(snapshotOf(many(12, state, int64(i+1))...), nil, now), defaultReceiver(), now)
 		for _, m := range messages {
 			n++
 			keys[m.ProblemKey] = true
@@ -53,7 +53,7 @@ func TestExpiryReminderYieldsToMoreSevereIncident(t *testing.T) {
 		for i := range 3 { // the incident comes first, and the reminder a day later
 			now := start.Add(time.Duration(i) * 25 * time.Hour / 2)
 			var messages []receiver.Message
-			messages, told = notify.NextMessages(told, notify.FindingsOf(snapshotOf(row.now...), nil, now), defaultReceiver(), now)
+			messages, told = notify.NextMessages(told, findingsOf(snapshotOf(row.now...), nil, now), defaultReceiver(), now)
 			for _, m := range messages {
 				if m.Kind == receiver.Expiry {
 					reminders++
@@ -76,7 +76,7 @@ func TestRecreatedIntegrationGetsNewMessageIDs(t *testing.T) {
 	id := func(since time.Time) string {
 		status := integration("gl", locked, 2)
 		status.StateSince = &since
-		messages, _ := notify.NextMessages(notify.SentLog{}, notify.FindingsOf(snapshotOf(status), nil, start), defaultReceiver(), start)
+		messages, _ := notify.NextMessages(notify.SentLog{}, findingsOf(snapshotOf(status), nil, start), defaultReceiver(), start)
 		return messages[0].ID
 	}
 	if first, again := id(start), id(start.Add(time.Hour)); first == again || first != id(start) || !strings.Contains(first, "m/gl/2/") {
@@ -130,12 +130,12 @@ func TestResolutionDescribesCurrentState(t *testing.T) {
 			"The new password expires on 2026-06-07T11:00:00Z.",
 		},
 	} {
-		_, told := notify.NextMessages(notify.SentLog{}, notify.FindingsOf(row.before, nil, start), defaultReceiver(), start)
+		_, told := notify.NextMessages(notify.SentLog{}, findingsOf(row.before, nil, start), defaultReceiver(), start)
 		now := start.Add(row.at)
-		messages, told := notify.NextMessages(told, notify.FindingsOf(row.after, nil, now), defaultReceiver(), now)
+		messages, told := notify.NextMessages(told, findingsOf(row.after, nil, now), defaultReceiver(), now)
 		if strings.Contains(row.want, "unchecked") { // the agent waits for a check
 			now = now.Add(3 * time.Hour)
-			messages, _ = notify.NextMessages(told, notify.FindingsOf(row.after, nil, now), defaultReceiver(), now)
+			messages, _ = notify.NextMessages(told, findingsOf(row.after, nil, now), defaultReceiver(), now)
 		}
 
 		said := ""
@@ -154,7 +154,7 @@ func TestResolutionDescribesCurrentState(t *testing.T) {
 // Only incidents are resent while they are open.
 func TestOpenOmitsExpiryReminders(t *testing.T) {
 	t.Parallel()
-	seen := notify.FindingsOf(snapshotOf(integration("gl", ok, 1, expires(start.Add(7*day))), integration("ap", locked, 1)), nil, start)
+	seen := findingsOf(snapshotOf(integration("gl", ok, 1, expires(start.Add(7*day))), integration("ap", locked, 1)), nil, start)
 	_, told := notify.NextMessages(notify.SentLog{}, seen, defaultReceiver(), start)
 	if open := notify.RebuildAlertMessages(told, seen, start); len(open) != 1 || open[0].Name != "ap" {
 		t.Errorf("%d stand: %v", len(open), open)

@@ -134,7 +134,7 @@ func TestRecoveredMemberBeginsAnotherOutage(t *testing.T) {
 
 func TestOutageThatAnEarlierAgentAnnouncedIsNotRepeated(t *testing.T) {
 	t.Parallel()
-	seen := notify.FindingsOf(snapshotOf(newSite(t).set(0, 3, unreachable).statuses...), nil, start)
+	seen := findingsOf(snapshotOf(newSite(t).set(0, 3, unreachable).statuses...), nil, start)
 	_, sentLog := notify.NextMessages(notify.SentLog{}, seen, onlyCritical(), start)
 	for key, e := range sentLog.Entries {
 		e.AnnouncedMembers = nil

@@ -217,7 +217,7 @@ func (p *planner) reminderDue(e SentIncident) bool {
 	if e.Reason == string(account.ReasonClientSecretOld) {
 		interval = max(interval, secretReminderInterval)
 	}
-	if isList(e.State) {
+	if isList(e.State) || e.Reason == string(account.ReasonExpiryUnknown) {
 		interval = max(interval, listReminderInterval)
 	}
 	return p.settings.RepeatInterval > 0 && !p.inQuietHours && elapsed(e.LastSentAt, p.now) >= interval

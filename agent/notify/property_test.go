@@ -132,7 +132,7 @@ func TestLastMessageIsTrueAfterRandomChanges(t *testing.T) {
 		now := start
 		look := func() {
 			var messages []receiver.Message
-			messages, told = notify.NextMessages(told, notify.FindingsOf(snapshotOf(all...), nil, now), to, now)
+			messages, told = notify.NextMessages(told, findingsOf(snapshotOf(all...), nil, now), to, now)
 			for _, m := range messages {
 				r.read(m)
 			}

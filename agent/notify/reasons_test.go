@@ -6,7 +6,6 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
-	"vault-plugin-secrets-oracle-financials/agent/notify"
 )
 
 func warnsOf(reason account.Reason) func(*estate.Status) {
@@ -32,7 +31,7 @@ func TestBriefUnconfirmedRotationIsNoIncident(t *testing.T) {
 	status := integration("gl", account.StateUnverified, 1, warnsOf(account.ReasonUnconfirmed))
 	status.StateSince = &began
 	for age, want := range map[time.Duration]int{time.Minute: 0, 2 * time.Minute: 1} {
-		if got := notify.FindingsOf(snapshotOf(status), nil, began.Add(age)).Incidents; len(got) != want {
+		if got := findingsOf(snapshotOf(status), nil, began.Add(age)).Incidents; len(got) != want {
 			t.Errorf("after %s: %d incidents, want %d", age, len(got), want)
 		}
 	}

@@ -52,8 +52,7 @@ func (p *planner) problemMayPersist(key string, e SentIncident) bool {
 		return true
 	}
 
-	leftToDirectory := p.findings.ExplainedByDirectoryExpiry[key] && e.Reason == string(account.ReasonConfigurationTrouble)
-	return p.findings.IncidentKeysToKeepOpen[key] || leftToDirectory || p.findings.NeverReadMounts[e.Mount] || p.statusPredatesIncident(key, e)
+	return p.findings.IncidentKeysToKeepOpen[key] || p.findings.NeverReadMounts[e.Mount] || p.statusPredatesIncident(key, e)
 }
 
 // stillExpires reports whether e is a reminder or a warning of an expiry that still lies ahead. Such an entry stays open when a rotation

@@ -68,7 +68,7 @@ func TestRestoredDirectoryOrSignerEndsNoProblem(t *testing.T) {
 		s.Mounts[0].Directories = []estate.Directory{{Mount: "m", Name: "idm", State: step.directory, LastSuccess: answered}}
 		s.Mounts[0].Signers = []estate.Signer{{Mount: "m", Name: "fin", State: step.signer, LastSuccess: answered}}
 
-		sent, next := notify.NextMessages(sentLog, notify.FindingsOf(s, nil, now), defaultReceiver(), now)
+		sent, next := notify.NextMessages(sentLog, findingsOf(s, nil, now), defaultReceiver(), now)
 		if len(sent) != step.messages {
 			t.Errorf("step %d: got %+v", i, sent)
 		}

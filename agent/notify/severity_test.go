@@ -49,7 +49,7 @@ func TestCriticalProblemPagesOnceAndIsResolved(t *testing.T) {
 			for hour, snapshot := range []estate.Snapshot{row.working, row.broken, row.working} {
 				now := start.Add(time.Duration(hour) * time.Hour)
 				var messages []receiver.Message
-				messages, told = notify.NextMessages(told, notify.FindingsOf(snapshot, nil, now), to, now)
+				messages, told = notify.NextMessages(told, findingsOf(snapshot, nil, now), to, now)
 				for _, m := range messages {
 					delete(pages, m.ProblemKey)
 					if m.Kind == receiver.Trouble && m.Severity == critical {

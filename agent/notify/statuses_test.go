@@ -13,6 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/estate/estatetest"
 	"vault-plugin-secrets-oracle-financials/agent/notify"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
@@ -107,7 +108,7 @@ func runSteps(t *testing.T, to config.Receiver, steps []step) (all []receiver.Me
 		now := start.Add(s.at)
 		down = down.After(s.now, now)
 		var messages []receiver.Message
-		messages, told = notify.NextMessages(told, notify.FindingsOf(s.now, down, now), to, now)
+		messages, told = notify.NextMessages(told, findingsOf(s.now, down, now), to, now)
 		says := []string{}
 		for _, m := range messages {
 			says = append(says, string(m.Kind)+" "+short(m.ID))
@@ -123,4 +124,9 @@ func runSteps(t *testing.T, to config.Receiver, steps []step) (all []receiver.Me
 	}
 
 	return all, told
+}
+
+// findingsOf is like notify.FindingsOf, but first lets the engine's rules judge the snapshot's directories and signers.
+func findingsOf(snapshot estate.Snapshot, down notify.MountDownTimes, now time.Time) notify.Findings {
+	return notify.FindingsOf(estatetest.JudgedSnapshot(snapshot, now), down, now)
 }

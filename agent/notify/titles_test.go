@@ -10,6 +10,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/estate/estatetest"
 	"vault-plugin-secrets-oracle-financials/agent/notify"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
@@ -24,9 +25,12 @@ func (e environment) healthy(after time.Duration) estate.Mount {
 		m.Statuses[i] = integration(s.Name, ok, 3, on(s.ServerURL), startingAt(after), unusedPassword)
 		m.Statuses[i].Mount = e.mount
 	}
-	m.Directories[0].State = account.DirectoryOK
-	m.Directories[1].Expiry = nil
-	m.Signers[0].State = account.SignerOK
+	for i := range m.Directories {
+		d := &m.Directories[i]
+		d.State, d.Reason, d.Severity, d.Expiry = account.DirectoryOK, account.DirectoryReasonLoggedIn, account.SeverityOK, nil
+	}
+	signer := &m.Signers[0]
+	signer.State, signer.Reason, signer.Severity = account.SignerOK, account.SignerReasonTokenIssued, account.SeverityOK
 	m.Sweep.LagSeconds = 0
 	return m
 }
@@ -70,7 +74,7 @@ func (e environment) troubled() estate.Mount {
 		m.Statuses[i].Mount = e.mount
 		m.Statuses[i].ServerURL = url
 	}
-	return m
+	return estatetest.Judged(m, start)
 }
 
 // look returns the messages of the receiver admins after a look at the mounts.

@@ -68,7 +68,7 @@ func TestStateOf26a7c401SendsNothingTwice(t *testing.T) {
 	sentLog := state.Receivers["a"].SentLog
 	next := func(snapshot estate.Snapshot, after time.Duration) (sent []receiver.Message) {
 		now := start.Add(after)
-		sent, sentLog = notify.NextMessages(sentLog, notify.FindingsOf(snapshot, nil, now), defaultReceiver(), now)
+		sent, sentLog = notify.NextMessages(sentLog, findingsOf(snapshot, nil, now), defaultReceiver(), now)
 		return sent
 	}
 
@@ -244,12 +244,13 @@ func unknownProblems() []estate.Status {
 // oldDirectory returns an identity domain whose client secret is old.
 func oldDirectory() estate.Directory {
 	return estate.Directory{
-		Mount:   "m",
-		Name:    "domain",
-		URL:     "https://domain.example.com",
-		State:   account.DirectoryOK,
-		Reason:  account.ReasonClientSecretOld,
-		Message: "What to do about domain.",
+		Mount:    "m",
+		Name:     "domain",
+		URL:      "https://domain.example.com",
+		State:    account.DirectoryOK,
+		Severity: account.SeverityWarning,
+		Reason:   account.DirectoryReasonSecretOld,
+		Message:  "What to do about domain.",
 	}
 }
 
@@ -523,7 +524,7 @@ func continueAndEnd(t *testing.T, o *office, problems func(after time.Duration) 
 		healthy[i] = integration(s.Name, ok, 3, ofTeam(s.Owner), startingAt(12*time.Hour), unusedPassword)
 	}
 	for i := range directories {
-		directories[i].Reason = ""
+		directories[i].Reason, directories[i].Severity = account.DirectoryReasonLoggedIn, account.SeverityOK
 	}
 	see(12*time.Hour, healthy)
 	see(12*time.Hour+day, healthy)

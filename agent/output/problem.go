@@ -85,14 +85,14 @@ func (v StatusView) explain(p estate.Problem) []explanationLine {
 }
 
 // notes returns sentences about facts that do not affect the severity: checks without a result, rotation that is frozen or
-// turned off, and changed roles.
+// can be turned on, and changed roles.
 func (v StatusView) notes() []explanationLine {
 	var noResult, frozen, rotationOff, rolesChanged []estate.Status
 	for _, s := range v.Statuses {
 		if s.InconclusiveCheckCount > 0 && s.Severity == account.SeverityOK && s.State != account.StatePaused {
 			noResult = append(noResult, s)
 		}
-		if s.RotationOff() {
+		if s.AutoRotateAvailable {
 			rotationOff = append(rotationOff, s)
 		}
 		if s.Frozen {

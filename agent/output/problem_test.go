@@ -63,7 +63,7 @@ func TestImportedUserIsDescribedAtAnyWidth(t *testing.T) {
 	t.Parallel()
 	description := strings.Repeat("ledger ", 20) + "feed"
 	e := output.StatusView{Statuses: []estate.Status{status(t, "m", "gl", account.SeverityOK, account.StateOK,
-		`"username":"GL","auto_rotate":false,"owner":"Zoë","description":"`+description+`","roles_change":{"added":["Auditor"]}`)}}
+		`"username":"GL","auto_rotate":false,"auto_rotate_available":true,"owner":"Zoë","description":"`+description+`","roles_change":{"added":["Auditor"]}`)}}
 	if text := render(t, e, output.Text, output.Style{}); !strings.HasPrefix(text, "NAME  STATE  SEVERITY  USER  ROTATION  OWNER  DESCRIPTION\n") {
 		t.Errorf("unexpected columns:\n%s", text)
 	}
@@ -79,7 +79,7 @@ func TestImportedUserIsDescribedAtAnyWidth(t *testing.T) {
 		t.Errorf("exit code %d with %q", e.ExitCode(), text)
 	}
 
-	e.Statuses[0].Access = account.AccessToken
+	e.Statuses[0].Access, e.Statuses[0].AutoRotateAvailable = account.AccessToken, false
 	if text := render(t, e, output.Text, output.Style{}); strings.Contains(text, "auto_rotate") {
 		t.Errorf("advises rotation without a password:\n%s", text)
 	}

@@ -65,7 +65,7 @@ func problemsOf(rows []statusWithMount, signers []signerLine) (problems []estate
 	var statuses []estate.Status
 	for _, r := range rows {
 		switch signer := [2]string{r.mount.Path, r.FaultySigner()}; {
-		case !needsAttention(r), r.mount.ExpiringDirectoryCausing(*r.Status) != "":
+		case !needsAttention(r), r.DirectoryExpiring:
 		case failing[signer]:
 			blamed[signer] = true
 		default:

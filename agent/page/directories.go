@@ -14,8 +14,7 @@ import (
 func directoriesOf(mounts []mountLine, now time.Time) (lines []directoryLine, inTrouble int) {
 	for _, m := range mounts {
 		for _, d := range m.mount.Directories {
-			severity := d.Severity()
-			message, action := d.Advice()
+			severity := estate.NormalizeSeverity(d.Severity)
 			view := directoryLine{
 				Badge: badge{
 					Tone:             toneOf("", severity),
@@ -26,13 +25,13 @@ func directoriesOf(mounts []mountLine, now time.Time) (lines []directoryLine, in
 				Mount:         m.Path,
 				Type:          directoryTypeText(d.Type),
 				Host:          oracle.Host(d.URL),
-				diagnosis:     diagnosisOf(message, action, d.Warnings),
+				diagnosis:     diagnosisOf(d.Message, d.RepairCommand, d.Warnings),
 				LastSuccess:   momentOf(d.LastSuccess, now),
 				HeldSince:     momentOf(d.HeldSince, now),
 				StaleDataText: m.StaleDataText,
 				HasProblem:    estate.NeedsAttention(severity),
 			}
-			if d.DisplayState() != estate.DirectoryRotationFailed { // after a failed rotation, the message already includes the error
+			if d.Reason != account.DirectoryReasonRotationFailed { // after a failed rotation, the message already includes the error
 				_, failure := estate.ParseRotationError(d.RotationError)
 				view.RotationError = cmp.Or(failure, d.RotationError)
 			}

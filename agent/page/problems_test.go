@@ -61,7 +61,9 @@ func TestSearchKeepsTheAdviceForThePod(t *testing.T) {
 
 func TestRowsOmitWarningThatRotationIsOff(t *testing.T) {
 	s := account.Snapshot{}
-	s.Integration.NoAutoRotate, s.Integration.Rotation.Method = true, account.MethodDirectory
+	s.Integration.NoAutoRotate, s.Integration.CredentialStoredAt = true, now
+	s.Integration.Rotation = account.RotationStatus{Method: account.MethodDirectory, AnyPasswordEverWorked: true}
+	s.Policy.RotationPeriod, s.HostAllowed = 30*account.Day, true
 	f := fixtureOf(pagetest.Mount(t, "m", nil,
 		locked("gl").With(fields{"auto_rotate": false, "warnings": []string{wording.ScheduleWarning(s, now), "Another."}})))
 	row := byClass(f.page(t, "/"), "trouble")[0]

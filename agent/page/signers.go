@@ -28,10 +28,9 @@ func signersOf(mounts []mountLine, now time.Time) (lines []signerLine, inTrouble
 		}
 
 		users := m.mount.IntegrationCountBySigner()
-		severities := m.mount.SignerSeverities(now)
 		for _, s := range m.mount.Signers {
-			standing := s.DisplayState(now)
-			severity := severities[s.Name]
+			standing := s.DisplayState()
+			severity := estate.NormalizeSeverity(s.Severity)
 			mark := badge{Tone: toneOf("", severity), Label: signerStateLabel(standing), ScreenReaderText: string(severity)}
 			view := signerLine{
 				Badge:                 mark.lastKnown(&m.mount),

@@ -177,8 +177,8 @@ func TestReportKeepsEngineFields(t *testing.T) {
 				{Name: "b\"<", Raw: []byte(`{}`)},
 				{Name: "c", Expiry: &expiry, Raw: []byte(`{"days_until_expiry": 9}`)}, // Raw is three days old
 			},
-			Directories:              []estate.Directory{{Name: "idm", State: account.DirectoryHeld, Raw: []byte(`{"type": "fusion"}`)}},
-			Signers:                  []estate.Signer{{Name: "fin", State: account.SignerOK, Raw: []byte(`{"state": "ok"}`)}},
+			Directories:              []estate.Directory{{Name: "idm", State: account.DirectoryHeld, Raw: []byte(`{"type": "fusion", "severity": "warning"}`)}},
+			Signers:                  []estate.Signer{{Name: "fin", State: account.SignerOK, Raw: []byte(`{"state": "ok", "severity": "ok"}`)}},
 			IntegrationCountByAccess: map[account.AccessKind]int{account.AccessBoth: 3}, PasswordLoginDeadline: &ends,
 		},
 		{Path: "n", ReadFault: "sealed"},

@@ -81,7 +81,7 @@ func serveReport(w http.ResponseWriter, snapshot estate.Snapshot, log hclog.Logg
 func encodeReportEnvelope(snapshot estate.Snapshot) (before, after string, err error) {
 	head := reportHead{Schema: Schema, Generated: snapshot.Taken.UTC().Truncate(time.Second), Mounts: []jsonReportMount{}}
 	for _, mount := range snapshot.Mounts {
-		reported, err := newJSONReportMount(mount, snapshot.Taken)
+		reported, err := newJSONReportMount(mount)
 		if err != nil {
 			return "", "", err
 		}
@@ -100,8 +100,8 @@ func encodeReportEnvelope(snapshot estate.Snapshot) (before, after string, err e
 	return strings.TrimSuffix(string(object), "}") + `,"integrations":[`, `],"notifications":` + string(notifications) + "}", nil
 }
 
-// newJSONReportMount returns a mount with its directories and signers, to each of which it adds the severity.
-func newJSONReportMount(mount estate.Mount, now time.Time) (jsonReportMount, error) {
+// newJSONReportMount returns a mount with its directories and signers.
+func newJSONReportMount(mount estate.Mount) (jsonReportMount, error) {
 	m := jsonReportMount{
 		Mount:                 mount.Path,
 		Up:                    mount.Up,
@@ -125,17 +125,14 @@ func newJSONReportMount(mount estate.Mount, now time.Time) (jsonReportMount, err
 		if err != nil {
 			return jsonReportMount{}, err
 		}
-		fields["severity"] = json.RawMessage(strconv.Quote(string(directory.Severity())))
 		m.Directories = append(m.Directories, fields)
 	}
 
-	severities := mount.SignerSeverities(now)
 	for _, signer := range mount.Signers {
 		fields, err := newRow(mount.Path, signer.Name, signer.Raw)
 		if err != nil {
 			return jsonReportMount{}, err
 		}
-		fields["severity"] = json.RawMessage(strconv.Quote(string(severities[signer.Name])))
 		m.Signers = append(m.Signers, fields)
 	}
 	return m, nil

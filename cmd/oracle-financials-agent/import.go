@@ -22,7 +22,7 @@ import takes up to 8 MiB and 10,000 users.
 
 The engine verifies each user with a login, and a bad row does not stop the others. If a user is
 already stored, it gets the imported password only if Oracle rejects the stored one. Imported users
-do not rotate until you set auto_rotate=true.
+do not rotate until they have a directory, a policy with a schedule, and auto_rotate=true.
 
 The names of columns and keys are matched to these fields, in any letter case:
   required  server_url, username, password

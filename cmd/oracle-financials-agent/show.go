@@ -22,7 +22,7 @@ func (c *connection) estateOfMounts(mounts []estate.Mount) output.StatusView {
 			shown.Faults = append(shown.Faults, output.FailedRequest{Mount: mount.Path, Message: mount.ReadFault})
 		}
 		shown.Statuses = append(shown.Statuses, mount.Statuses...)
-		shown.TroubledServices = append(shown.TroubledServices, mount.ServicesInTrouble(shown.Now)...)
+		shown.TroubledServices = append(shown.TroubledServices, mount.ServicesInTrouble()...)
 	}
 	slices.SortStableFunc(shown.TroubledServices, func(a, z estate.SignerOrDirectoryStatus) int { return estate.CompareSeverities(z.Severity, a.Severity) })
 	return shown

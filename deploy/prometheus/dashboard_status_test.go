@@ -11,6 +11,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/estate/estatetest"
 	"vault-plugin-secrets-oracle-financials/agent/metrics"
 	"vault-plugin-secrets-oracle-financials/agent/notify"
 )
@@ -57,11 +58,11 @@ func TestDashboardRanksRowsBySeverity(t *testing.T) {
 		}
 	}
 
-	for _, state := range estate.DirectoryStates() {
-		d := estate.Directory{Name: "d", State: state}
+	for _, d := range estatetest.DirectoryOfEachReason() {
+		state := d.DisplayState()
 		path := fmt.Sprint("directory/", state)
 		all = append(all, estate.Mount{Path: path, Directories: []estate.Directory{d}})
-		expect("Directories", d.Severity(), `mount=%q,directory="d",state=%q`, path, state)
+		expect("Directories", d.Severity, `mount=%q,directory="d",state=%q`, path, state)
 	}
 
 	for _, state := range account.SignerStates() {
@@ -71,7 +72,7 @@ func TestDashboardRanksRowsBySeverity(t *testing.T) {
 				Signers: []estate.Signer{{Name: "fin", State: state, Disabled: disabled}},
 			}
 			all = append(all, mount)
-			expect("Signers", mount.SignerSeverities(time.Now())["fin"], `mount=%q,signer="fin",state=%q`, mount.Path, state)
+			expect("Signers", estatetest.Judged(mount, time.Now()).Signers[0].Severity, `mount=%q,signer="fin",state=%q`, mount.Path, state)
 		}
 	}
 

@@ -649,6 +649,19 @@ groups:
             Start with: vault read {{ $labels.mount }}/directories/{{ $labels.directory }}
           runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directorys-client-secret-is-due-for-replacement
 
+      - alert: OracleFinancialsDirectoryExpiryUnknown
+        expr: max without (state, instance, pod) (oracle_financials_directory_state{state="expiry_unknown"}) == 1
+        for: 0m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.mount }}: the expiry of the password of the directory {{ $labels.directory }} is unknown"
+          description: >-
+            Applications keep working, but the own password of the directory {{ $labels.directory }} was stored without its date, so
+            it can expire without a reminder. Give the day on which it was set, or rotate it.
+            Start with: vault read {{ $labels.mount }}/directories/{{ $labels.directory }}
+          runbook_url: https://example.com/oracle-financials/runbook/rotation.md#the-expiry-of-a-directorys-own-password-is-unknown
+
       # The operator who starts the rotation sees the error. The "for" delay leaves time to retry before the alert fires.
       - alert: OracleFinancialsDirectoryRotationFailed
         expr: max without (state, instance, pod) (oracle_financials_directory_state{state="rotation_failed"}) == 1

@@ -1606,6 +1606,8 @@ tests:
         values: '0x4 1x9 0x4 1x19 0x50'
       - series: 'oracle_financials_directory_state{mount="oracle-financials",directory="idm",state="client_secret_old",job="agent",instance="agent:9720"}'
         values: '0x4 1x85'
+      - series: 'oracle_financials_directory_state{mount="oracle-financials",directory="undated",state="expiry_unknown",job="agent",instance="agent:9720"}'
+        values: '0x4 1x85'
       - series: 'oracle_financials_credential_state{mount="oracle-financials",name="gl-prod",state="unreachable",job="agent",instance="agent:9720"}'
         values: '0x39 1x50'
     alert_rule_test:
@@ -1636,6 +1638,18 @@ tests:
               summary: "oracle-financials: the client secret of the directory idm is due for replacement"
               description: "The client secret of the directory idm is near or past client_secret_max_age. Oracle does not expire it, so it keeps working. Start with: vault read oracle-financials/directories/idm"
               runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directorys-client-secret-is-due-for-replacement
+      - {eval_time: 4m, alertname: OracleFinancialsDirectoryExpiryUnknown}
+      - eval_time: 5m
+        alertname: OracleFinancialsDirectoryExpiryUnknown
+        exp_alerts:
+          - exp_labels: {directory: undated, job: agent, mount: oracle-financials, severity: warning}
+            exp_annotations:
+              summary: "oracle-financials: the expiry of the password of the directory undated is unknown"
+              description: >-
+                Applications keep working, but the own password of the directory undated was stored without its date, so it can expire
+                without a reminder. Give the day on which it was set, or rotate it.
+                Start with: vault read oracle-financials/directories/undated
+              runbook_url: https://example.com/oracle-financials/runbook/rotation.md#the-expiry-of-a-directorys-own-password-is-unknown
       - eval_time: 34m # The first failure ended after 10 minutes, and the second has lasted only 14.
         alertname: OracleFinancialsDirectoryRotationFailed
         exp_alerts: []

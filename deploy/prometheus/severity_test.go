@@ -17,6 +17,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/estate/estatetest"
 	"vault-plugin-secrets-oracle-financials/agent/metrics"
 	"vault-plugin-secrets-oracle-financials/agent/notify"
 )
@@ -24,7 +25,10 @@ import (
 // mounts is a metrics.Source without receivers.
 type mounts []estate.Mount
 
-func (m mounts) Snapshot() estate.Snapshot           { return estate.Snapshot{Mounts: m} }
+func (m mounts) Snapshot() estate.Snapshot {
+	return estatetest.JudgedSnapshot(estate.Snapshot{Mounts: m}, time.Now())
+}
+
 func (mounts) ReloadedOK() bool                      { return true }
 func (mounts) TokenExpiry() (time.Time, bool)        { return time.Time{}, false }
 func (mounts) Notifications() []notify.DeliveryCount { return nil }
@@ -124,12 +128,8 @@ tests:
 func TestAlertsAgreeWithDirectoriesAndSigners(t *testing.T) {
 	t.Parallel()
 	var all mounts
-	for _, state := range estate.DirectoryStates() {
-		d := estate.Directory{Name: "d", State: state}
-		if state == estate.DirectoryUnresolved {
-			d.RotationPhase = account.PhaseUnresolved
-		}
-		all = append(all, estate.Mount{Path: "directory/" + string(state), Up: true, Directories: []estate.Directory{d}})
+	for _, d := range estatetest.DirectoryOfEachReason() {
+		all = append(all, estate.Mount{Path: "directory/" + string(d.Reason), Up: true, Directories: []estate.Directory{d}})
 	}
 
 	for _, state := range account.SignerStates() {
@@ -146,8 +146,8 @@ func TestAlertsAgreeWithDirectoriesAndSigners(t *testing.T) {
 		fmt.Fprintf(&input, "{series: '%s', values: '%sx6'},", series, value)
 	}
 
-	for _, mount := range all {
-		for _, service := range mount.ServicesInTrouble(time.Now()) {
+	for _, mount := range all.Snapshot().Mounts {
+		for _, service := range mount.ServicesInTrouble() {
 			fmt.Fprintf(&want, `{labels: '{mount=%q,severity=%q}', value: 1},`, mount.Path, service.Severity)
 		}
 	}

@@ -241,6 +241,11 @@ func (d *directoryDraft) applyPasswordDate() error {
 
 	date, remark := dateInput.Date(d.now)
 	d.Entry.PasswordSetTime = date.SetAt
+	d.Entry.PasswordSetSource = date.Source
+	if d.patch.PasswordSetTime.Null && d.Entry.Secret.Equal(d.old.Secret) { // an operator decides that the stored password's age counts from now
+		d.Entry.PasswordSetSource = account.DateFromOperator
+	}
+
 	d.dateRemark = remark
 	d.warn(DateWarnings(remark, "directories/"+d.patch.Name)...)
 	return nil

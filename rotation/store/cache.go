@@ -186,7 +186,8 @@ func (c *Cache) snapshotOfSide(integration account.Integration, entry Integratio
 	if !found {
 		policy = account.DefaultPolicy() // the stored policy is unreadable or was deleted as damaged, which the status reports
 	}
-	policy.DisableAutomatedRotation = policy.DisableAutomatedRotation || entry.NoAutoRotate
+	frozen := policy.DisableAutomatedRotation
+	policy.DisableAutomatedRotation = frozen || entry.NoAutoRotate
 
 	if cached, found := c.directories[entry.Directory]; found {
 		directory := cached.Entry.ToAccount(entry.Directory)
@@ -201,6 +202,7 @@ func (c *Cache) snapshotOfSide(integration account.Integration, entry Integratio
 	return account.Snapshot{
 		Integration:           integration,
 		Policy:                policy,
+		PolicyFrozen:          frozen,
 		Record:                record,
 		Ledger:                c.ledgerLocked(integration.Account()).OnlyFromDirectory(integration.DirectoryID),
 		HostAllowed:           oracle.HostAllowed(c.config.AllowedHosts, entry.ServerURL) && entry.clientSecretDomainAllowed(c.config.AllowedHosts),

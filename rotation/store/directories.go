@@ -47,6 +47,7 @@ type DirectoryEntry struct {
 
 	AllowedIntegrations []string  `json:"allowed_integrations,omitempty"` // patterns; an empty list allows all
 	PasswordSetTime     time.Time `json:"password_set_time,omitzero"`     // zero for an identity domain
+	PasswordSetSource   string    `json:"password_set_source,omitempty"`  // empty for an identity domain
 	Policy              string    `json:"policy,omitempty"`               // the policy for the directory's own password, or empty
 	// BoundPodURLs lists the addresses of the pods that belong to an identity domain; at any other address, the directory sets passwords only if
 	// allowed_server_hosts lists it exactly. It is nil if an earlier build wrote the entry, and empty until a pod has accepted a login.
@@ -70,11 +71,6 @@ func (e DirectoryEntry) Account() account.ID { return account.IDOf(e.UserOrClien
 
 // Passwords returns all stored passwords of the directory's own user.
 func (e DirectoryEntry) Passwords() PasswordsEntry {
-	source := SetByOperator // a directory stores no source for the date; it only matters whether the engine set the password
-	if e.PasswordGenerated {
-		source = setByEngine
-	}
-
 	return PasswordsEntry{
 		Username:                 e.UserOrClientID,
 		Password:                 e.Secret,
@@ -86,18 +82,16 @@ func (e DirectoryEntry) Passwords() PasswordsEntry {
 		Candidates:               e.Candidates,
 		PasswordGenerated:        e.PasswordGenerated,
 		PasswordSetTime:          e.PasswordSetTime,
-		PasswordSetSource:        source,
+		PasswordSetSource:        e.PasswordSetSource,
 	}
 }
 
 // withPasswords returns a copy of the entry with the passwords and the rotation state taken from cred.
 func (e DirectoryEntry) withPasswords(cred account.Credential) DirectoryEntry {
 	passwords := e.Passwords().withAccountPasswords(cred.Current)
-	if !passwords.Password.Equal(e.Secret) {
-		e.PasswordSetTime = cred.Current.SetAt
-	}
-
 	e.Secret = passwords.Password
+	e.PasswordSetTime = passwords.PasswordSetTime
+	e.PasswordSetSource = passwords.PasswordSetSource
 	e.LoginRevision = passwords.LoginRevision
 	e.StoredPasswordEverWorked = passwords.StoredPasswordEverWorked
 	e.AnyPasswordEverWorked = passwords.AnyPasswordEverWorked
@@ -140,6 +134,8 @@ func (e DirectoryEntry) ToAccount(name string) account.Directory {
 		Phase:                e.Rotation.Phase(),
 		HasUnsettledRotation: e.HasUnsettledRotation(),
 		RotatingSince:        e.Rotation.progress().Began,
+		RotationError:        e.Rotation.LastError,
+		RotationErrorDetail:  e.Rotation.LastErrorDetail,
 		ProbeUser:            ProbeUser(e),
 	}
 }
@@ -292,9 +288,13 @@ func (c *Cache) DirectoryStatus(mount, name string, k CachedDirectory, now time.
 	policy := c.DirectoryPolicy(k.Entry)
 	end := c.Config().PasswordsEnd()
 	d.Mount = shell.Mount(mount)
-	if c.DirectorySnapshot(name, k).Frozen() {
+
+	ownUser := c.DirectorySnapshot(name, k)
+	if ownUser.Frozen() {
 		d.FrozenByPolicy = k.Entry.Policy
 	}
+	d.NextRotation = ownUser.NextRotation(now)
+	d.ExpiryUnknown = ownUser.ExpiryUnknown(now)
 	d.HoldsGeneratedPassword = k.Entry.HoldsGeneratedPassword()
 	d.PasswordExpiry = policy.ExpiryTimes(k.Entry.PasswordSetTime)
 	d.SecretExpiry = policy.ClientSecretExpiry(k.Entry.SecretAge.SetTime())
@@ -345,6 +345,7 @@ func (c *Cache) DirectorySnapshot(name string, k CachedDirectory) account.Snapsh
 			Policy:             entry.Policy,
 			PasswordSetAt:      entry.PasswordSetTime,
 			CredentialStoredAt: entry.PasswordSetTime,
+			Undated:            entry.Passwords().undated(),
 		},
 		Policy:      c.DirectoryPolicy(entry),
 		Ledger:      c.LedgerOf(entry.Account()),

@@ -54,6 +54,17 @@ func (e *IntegrationEntry) estimatedAgeOf(p *PasswordsEntry) account.AuditAge {
 }
 
 func migrateDirectory(e *DirectoryEntry) {
+	// A password's date had no source. A date that the engine assumed is a reading of its clock, while operators state whole seconds.
+	switch {
+	case e.Kind != oracle.FusionDirectory || e.PasswordSetSource != "":
+	case e.PasswordGenerated:
+		e.PasswordSetSource = setByEngine
+	case e.PasswordSetTime.IsZero() || e.PasswordSetTime.Nanosecond() != 0:
+		e.PasswordSetSource = SetAssumed
+	default:
+		e.PasswordSetSource = SetByOperator
+	}
+
 	// A password had no date. It is from the last rotation, or was there at the last write.
 	if e.Kind == oracle.FusionDirectory && e.PasswordSetTime.IsZero() {
 		e.PasswordSetTime = e.Modified

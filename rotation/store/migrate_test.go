@@ -71,6 +71,25 @@ func TestOldShapeSurvivesWriteAndIsNotAudited(t *testing.T) {
 	}
 }
 
+// Earlier builds did not store whether a directory's date was stated. Only the engine's own clock gives fractions of a second.
+func TestOldDirectoryIsUndatedIfItsDateWasAssumed(t *testing.T) {
+	t.Parallel()
+	for stored, want := range map[string]string{"2026-11-20T00:00:00Z": "logged_in", "2026-11-20T14:03:07.52731Z": "expiry_unknown"} {
+		mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+			m.Put("directories/pod", m.FusionFields(nil))
+			entry := m.Entry("directory/pod")
+			delete(entry, "password_set_source")
+			entry["password_set_time"] = stored
+			m.PutEntry("directory/pod", entry)
+			m.Restart()
+
+			if got := m.Read("directories/pod")["reason"]; got != want {
+				m.T.Errorf("a directory with the date %s has the reason %v, want %s", stored, got, want)
+			}
+		})
+	}
+}
+
 // fieldsOfLastChange returns the fields that the newest audit event names.
 func fieldsOfLastChange(m *mounttest.Mount) string {
 	m.T.Helper()

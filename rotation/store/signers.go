@@ -137,3 +137,15 @@ func (k SigningKey) certificateDER() []byte {
 	der, _ := base64.StdEncoding.DecodeString(k.CertificateBase64) // the engine encoded it, so it is valid
 	return der
 }
+
+// SignerSeverity returns the severity of the named signer, which may depend on the state of its integrations.
+func (c *Cache) SignerSeverity(name string, signer account.Signer, now time.Time) account.Severity {
+	verdicts := func(yield func(account.Verdict) bool) {
+		for _, integration := range c.NamesWith(func(e IntegrationEntry) bool { return e.Signer == name }) {
+			if snapshot, found := c.Snapshot(integration); found && !yield(account.Judge(snapshot, now)) {
+				return
+			}
+		}
+	}
+	return signer.Severity(verdicts, now)
+}

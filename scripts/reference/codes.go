@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/output"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -25,7 +26,7 @@ func codesPage(root string) (string, error) {
 	var page strings.Builder
 	page.WriteString(codesIntroduction)
 	for _, section := range []func(string) (string, error){
-		states, severities, reasons, confidences, phases, moduleResults, directoryStates, signerStates,
+		states, severities, reasons, confidences, phases, moduleResults, directoryStates, directoryReasons, signerStates, signerReasons, denials,
 	} {
 		text, err := section(root)
 		if err != nil {
@@ -163,4 +164,31 @@ func directoryStates(root string) (string, error) {
 
 func signerStates(root string) (string, error) {
 	return plainTable(root, "account/signer_keys.go", account.SignerStates(), "## States of signers\n\n`state` in `signers/`.", "state")
+}
+
+func directoryReasons(root string) (string, error) {
+	return table(root, "account/directory_verdict.go", account.DirectoryReasons(), "## Reasons of directories\n\n"+
+		"`reason` and `severity` in `directories/`. If several reasons apply, the status shows the first.",
+		"| reason | severity | meaning |", func(r account.DirectoryReason, meaning string) string {
+			return fmt.Sprintf("`%s` | %s | %s", r, r.Severity(), meaning)
+		})
+}
+
+func signerReasons(root string) (string, error) {
+	return table(root, "account/signer_verdict.go", account.SignerReasons(), "## Reasons of signers\n\n"+
+		"`reason` and `severity` in `signers/`. If several reasons apply, the status shows the first. Where a reason has two severities,\n"+
+		"the signer is critical while it makes one of its integrations critical.",
+		"| reason | severity | meaning |", func(r account.SignerReason, meaning string) string {
+			var severities []string
+			for _, severity := range r.Severities() {
+				severities = append(severities, string(severity))
+			}
+			return fmt.Sprintf("`%s` | %s | %s", r, strings.Join(severities, ", "), meaning)
+		})
+}
+
+func denials(root string) (string, error) {
+	return plainTable(root, "account/lockout/decision.go", lockout.Denials(), "## Denied logins\n\n"+
+		"`denial` in the response to a check or a release says why the engine sent no login. If the request fails for that reason,\n"+
+		"as a write of a password does, the code is in `data.denial` of the error.", "denial")
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/estate/estatetest"
 )
 
 // Agent is a fake agent with fixed data. It implements page.Source, page.History and web.Agent.
@@ -65,5 +66,5 @@ func MountWith(t testing.TB, path string, more Fields, integrations ...Fields) e
 	if err != nil {
 		t.Fatal(err)
 	}
-	return estate.Mount{Path: path}.WithReport(report)
+	return estatetest.Judged(estate.Mount{Path: path}.WithReport(report), Now())
 }

@@ -8,6 +8,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/estate/estatetest"
 )
 
 // Unread returns an agent that is reading one mount for the first time, and cannot read another.
@@ -151,8 +152,8 @@ func EveryReason(t testing.TB) Agent {
 	}
 
 	all[0]["modules"] = Fields{"GL": Fields{"result": "forbidden"}, "AP": Fields{"result": "not_found"}, "AR": Fields{"result": "error"}}
-	for _, state := range estate.DirectoryStates() {
-		directories = append(directories, Directory(string(state)).With(Fields{"state": state}))
+	for _, d := range estatetest.DirectoryOfEachReason() {
+		directories = append(directories, Directory(string(d.DisplayState())).With(Fields{"state": d.State, "reason": d.Reason}))
 	}
 
 	signers := []Fields{Signer("disabled").With(Fields{"disabled": true})}

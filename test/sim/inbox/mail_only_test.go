@@ -125,7 +125,7 @@ func (e *emergency) worstSeverity() account.Severity {
 		all = append(all, status.Severity)
 	}
 	for _, directory := range mount.Directories {
-		all = append(all, directory.Severity())
+		all = append(all, directory.Severity)
 	}
 
 	for _, severity := range []account.Severity{account.SeverityCritical, account.SeverityWarning} {

@@ -86,8 +86,8 @@ func (s *site) awaitCheck(n int) {
 func (s *site) showsTrouble() bool {
 	mount := s.snapshot().Mounts[0]
 	return slices.ContainsFunc(mount.Statuses, func(status estate.Status) bool { return !status.OK() || status.FailingDomainURL != "" }) ||
-		slices.ContainsFunc(mount.Directories, func(d estate.Directory) bool { return estate.NeedsAttention(d.Severity()) }) ||
-		slices.ContainsFunc(mount.Signers, func(signer estate.Signer) bool { return estate.NeedsAttention(estate.SignerSeverity(signer.State)) })
+		slices.ContainsFunc(mount.Directories, func(d estate.Directory) bool { return estate.NeedsAttention(d.Severity) }) ||
+		slices.ContainsFunc(mount.Signers, func(signer estate.Signer) bool { return estate.NeedsAttention(signer.Severity) })
 }
 
 // failsBriefly returns a story in which a part fails during six checks in a row, each time for the given length.

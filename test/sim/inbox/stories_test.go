@@ -54,6 +54,7 @@ var stories = []story{
 
 	{name: "expiry-ignored", mails: 7, critical: 3, oneMore: "the refusal before the repair", oneMoreCritical: true, play: expiryIgnored},
 	{name: "undated-password", mails: 6, critical: 1, play: undatedPassword},
+	{name: "undated-directory", mails: 3, play: undatedDirectory},
 	{name: "undated-pod", mails: 5, critical: 1, play: undatedPod},
 	{name: "undated-entry-damaged", mails: 4, critical: 1, play: undatedEntryDamaged},
 	{name: "frozen-rotation", mails: 2, play: frozenRotation},

@@ -3,6 +3,7 @@
 package inbox_test
 
 import (
+	"net/http"
 	"slices"
 	"testing"
 	"time"
@@ -11,7 +12,9 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
 var undated = fields{"password_set_time": ""}
@@ -46,6 +49,23 @@ func undatedEntryDamaged(s *site) {
 	s.must(s.Storage.Put(s.T.Context(), &logical.StorageEntry{Key: key, Value: []byte(intact)}))
 	s.pass(time.Hour)
 	s.Patch("integrations/"+nameOf(1), fields{"password_set_time": clock.Stamp(s.began)})
+	s.pass(time.Hour)
+}
+
+// undatedDirectory stores a directory's own password without its date. After a short fault and the first reminder, somebody rotates it.
+func undatedDirectory(s *site) {
+	s.Put("config", fields{"password_end_date": ""})
+	s.Put("directories/fusion", s.FusionFields(nil))
+	s.add(1, 1, day, fields{"directory": "fusion"})
+	s.skip(2 * day)
+
+	s.must(s.pod.Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: http.StatusServiceUnavailable, User: mounttest.AdminUser}))
+	s.Put("check/"+nameOf(1), nil)
+	s.pass(90 * time.Second)
+	s.pod.ClearFaults()
+	s.skip(14 * day)
+
+	s.Put("directories/fusion/rotate", nil)
 	s.pass(time.Hour)
 }
 

@@ -1,0 +1,78 @@
+package account
+
+import "time"
+
+// This file decides the reason and the severity in the status of a directory.
+
+// A DirectoryReason is the machine-readable cause of a directory's severity.
+type DirectoryReason string
+
+// The reasons of a directory, in order of precedence.
+const (
+	// it is unclear which of its own passwords is valid after a rotation, and a person has to decide
+	DirectoryReasonUnresolved DirectoryReason = "rotation_unresolved"
+
+	DirectoryReasonHeld           DirectoryReason = "logins_held"           // its logins wait after a failure, or for a rotation of its own password
+	DirectoryReasonRejected       DirectoryReason = "login_refused"         // Oracle rejects its login
+	DirectoryReasonForbidden      DirectoryReason = "rights_missing"        // it is not allowed to look users up or set their passwords
+	DirectoryReasonUnreachable    DirectoryReason = "directory_unreachable" // it gave no usable response
+	DirectoryReasonRotationFailed DirectoryReason = "rotation_failed"       // the last rotation of its own password failed, and the old one still works
+
+	// its own password is near or past its expiry date, and no scheduled rotation prevents that
+	DirectoryReasonExpiring DirectoryReason = "password_expiring"
+
+	DirectoryReasonSecretOld     DirectoryReason = "client_secret_old" // its client secret is near or past client_secret_max_age
+	DirectoryReasonExpiryUnknown DirectoryReason = "expiry_unknown"    // its own password was stored without its date, and may expire any day
+	DirectoryReasonNeverChecked  DirectoryReason = "never_checked"     // its login has not been verified since a change or an outage
+	DirectoryReasonLoggedIn      DirectoryReason = "logged_in"         // it logs in and can look users up
+)
+
+// DirectoryReasons lists every reason of a directory.
+func DirectoryReasons() []DirectoryReason {
+	return []DirectoryReason{
+		DirectoryReasonUnresolved, DirectoryReasonHeld, DirectoryReasonRejected, DirectoryReasonForbidden, DirectoryReasonUnreachable,
+		DirectoryReasonRotationFailed, DirectoryReasonExpiring, DirectoryReasonSecretOld, DirectoryReasonExpiryUnknown,
+		DirectoryReasonNeverChecked, DirectoryReasonLoggedIn,
+	}
+}
+
+// Severity returns the severity of a directory with this reason. Applications keep working without the directory, so its trouble is a
+// warning. Only an unresolved rotation of its own password is critical.
+func (r DirectoryReason) Severity() Severity {
+	switch r { //nolint:exhaustive // every other reason is a warning
+	case DirectoryReasonLoggedIn:
+		return SeverityOK
+	case DirectoryReasonNeverChecked:
+		return SeverityUnknown
+	case DirectoryReasonUnresolved:
+		return SeverityCritical
+	}
+	return SeverityWarning
+}
+
+// Reason returns the directory's most important problem, given the state that DirectoryHealth.ShownState returns.
+func (d Directory) Reason(state DirectoryState, now time.Time) DirectoryReason {
+	switch {
+	case d.Phase == PhaseUnresolved:
+		return DirectoryReasonUnresolved
+	case state == DirectoryHeld:
+		return DirectoryReasonHeld
+	case state == DirectoryRejected:
+		return DirectoryReasonRejected
+	case state == DirectoryForbidden:
+		return DirectoryReasonForbidden
+	case state == DirectoryUnreachable:
+		return DirectoryReasonUnreachable
+	case d.RotationError != NoFailure && d.RotationError != StoppedByPerson: // an operator's stop needs no alert
+		return DirectoryReasonRotationFailed
+	case d.PasswordExpiry.InWarningPeriod(now) && !RotatesInTime(d.NextRotation, d.PasswordExpiry.Expiry, d.RotationError != NoFailure, now):
+		return DirectoryReasonExpiring
+	case d.SecretExpiry.InWarningPeriod(now):
+		return DirectoryReasonSecretOld
+	case d.ExpiryUnknown:
+		return DirectoryReasonExpiryUnknown
+	case state == DirectoryOK:
+		return DirectoryReasonLoggedIn
+	}
+	return DirectoryReasonNeverChecked
+}
