@@ -41,11 +41,12 @@ func expiryHistogramOf(all []statusWithMount, q query, now time.Time) *expiryHis
 	highest := 0
 	for _, r := range all {
 		end := effectivePasswordExpiry(r, now)
+		mayEndEarlier := r.ExpiryUnknown || r.ExpiryFromAssumedAge(now)
 		switch {
 		case r.Access == account.AccessToken: // an integration without a password is not counted
 		case r.ExpiresByPolicyOnly():
 			h.Unenforced++
-		case end == nil || end.IsZero() || (r.ExpiryUnknown && now.Before(*end)) || r.PrematurePasswordFault(now) == estate.PasswordMustChange:
+		case end == nil || end.IsZero() || (mayEndEarlier && now.Before(*end)) || r.PrematurePasswordFault(now) == estate.PasswordMustChange:
 			h.NoDate++
 		case !now.Before(*end):
 			h.Past++
