@@ -49,7 +49,7 @@ func (s search) findsIntegration(r statusWithMount, now time.Time) bool {
 
 	shown := []string{r.Name, r.Username, r.Pod(), r.Owner, r.Description, badgeOf(r).Label}
 	codes := []string{string(r.State), string(displayedSeverity(r)), string(r.Reason), r.ServerURL, r.mount.Path, r.Directory}
-	codes = slices.Concat(codes, strings.Split(string(r.Reason), "_"), r.keywords())
+	codes = slices.Concat(codes, strings.Split(string(r.Reason), "_"), r.keywords(), fullNameWords(r.mount.Path, r.Name))
 	if r.Token != nil {
 		codes = append(codes, r.Token.Signer)
 	}
@@ -65,6 +65,10 @@ func (s search) findsIntegration(r statusWithMount, now time.Time) bool {
 	}
 	return s.finds(shown, codes)
 }
+
+// fullNameWords returns the search words for MOUNT/NAME, the form in which the page and notifications print a name. There are several only
+// if the mount's path has spaces.
+func fullNameWords(mount, name string) []string { return strings.Fields(mount + "/" + name) }
 
 // Typed into the search box, these keywords select integrations whose scheduled rotation is off or whose roles changed.
 const (

@@ -38,3 +38,28 @@ func TestSearchFindsDirectoryBySeverity(t *testing.T) {
 		}
 	}
 }
+
+func TestSearchFindsNameWithItsMount(t *testing.T) {
+	rows := rowsOf(snapshotOf(
+		pagetest.Mount(t, "oracle-financials", nil, pagetest.OK("ar-prod"), pagetest.OK("ar-prod2")),
+		pagetest.Mount(t, "team b/oracle-financials", nil, pagetest.OK("ar-prod")),
+	))
+
+	for _, want := range rows {
+		typed := want.mount.Path + "/" + want.Name
+		if got := (query{SearchText: typed}).filter(rows, now); len(got) != 1 || got[0] != want {
+			t.Errorf("%q finds %q, want only that row", typed, rowNames(got))
+		}
+	}
+}
+
+func TestSearchFindsDirectoryAndSignerWithTheirMount(t *testing.T) {
+	f := fixtureOf(pagetest.MountWith(t, "m", fields{
+		"directories": []fields{pagetest.Directory("idm")},
+		"signers":     []fields{pagetest.Signer("fin")},
+	}, pagetest.OK("ap")))
+
+	for typed, want := range map[string]string{"m/idm": "idm m", "m/fin": "fin m"} {
+		wantText(t, f.page(t, "/?q="+typed), want)
+	}
+}

@@ -103,16 +103,16 @@ func (q query) matches(r statusWithMount) bool {
 }
 
 func (q query) matchesSigner(l signerLine) bool {
-	return q.matchesSignerOrDirectory(l.Mount, l.Badge.Tone, "signer", l.Name, l.Host, l.Badge.Label)
+	return q.matchesSignerOrDirectory(l.Mount, l.Name, l.Badge.Tone, "signer", l.Host, l.Badge.Label)
 }
 
 func (q query) matchesDirectory(l directoryLine) bool {
-	return q.matchesSignerOrDirectory(l.Mount, l.Badge.Tone, "directory", l.Name, l.Host, l.Badge.Label)
+	return q.matchesSignerOrDirectory(l.Mount, l.Name, l.Badge.Tone, "directory", l.Host, l.Badge.Label)
 }
 
 // matchesSignerOrDirectory reports whether a directory or a signer passes the filters, and whether its texts contain all search words.
 // The filters for states and steps select only integrations.
-func (q query) matchesSignerOrDirectory(mount string, severity tone, texts ...string) bool {
+func (q query) matchesSignerOrDirectory(mount, name string, severity tone, texts ...string) bool {
 	switch {
 	case q.State != "", q.MigrationStep != "", q.Mount != "" && mount != q.Mount:
 		return false
@@ -121,7 +121,7 @@ func (q query) matchesSignerOrDirectory(mount string, severity tone, texts ...st
 	case q.Severity != "" && q.Severity != severityAttention && string(severity) != q.Severity:
 		return false
 	}
-	return searchOf(q).finds(append(texts, mount), []string{string(severity)})
+	return searchOf(q).finds(append(texts, mount, name), append(fullNameWords(mount, name), string(severity)))
 }
 
 func (q query) matchesMigrationStep(r statusWithMount) bool {
