@@ -2,6 +2,7 @@ package page
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -10,6 +11,7 @@ import (
 
 // passwordLoginsEndNotice is the view of a date on which Oracle may end password logins.
 type passwordLoginsEndNotice struct {
+	Mounts              string // the mounts that have this deadline, or "" if all have it
 	Text                string
 	Headline            string // the page's heading, if nothing else is wrong
 	Tone                tone
@@ -17,19 +19,33 @@ type passwordLoginsEndNotice struct {
 	NeededPasswordsLink string // a link to the list of those integrations
 }
 
-// deadlinesOf returns a deadline for each date that the mounts have, the earliest first.
-func deadlinesOf(mounts []estate.Mount, q query, now time.Time) (deadlines []passwordLoginsEndNotice) {
-	for _, each := range estate.Deadlines(mounts) {
+// deadlinesOf returns a deadline for each date that the mounts have, the earliest first. If q selects a mount, only that one counts.
+func deadlinesOf(all []estate.Mount, q query, now time.Time) (deadlines []passwordLoginsEndNotice) {
+	selected := slices.DeleteFunc(slices.Clone(all), func(m estate.Mount) bool { return q.Mount != "" && m.Path != q.Mount })
+	for _, each := range estate.Deadlines(selected) {
 		needed := query{MigrationStep: stepPasswordNeeded, Size: q.Size, Refresh: q.Refresh}
-		if len(mounts) > 1 && len(each.Mounts) == 1 {
+		if len(all) > 1 && len(each.Mounts) == 1 {
 			needed.Mount = each.Mounts[0]
 		}
 
 		notice := deadlineOf(each, now)
 		notice.NeededPasswordsLink = needed.listLink()
+		if len(each.Mounts) < len(all) {
+			notice.Mounts = strings.Join(each.Mounts, ", ")
+		}
 		deadlines = append(deadlines, notice)
 	}
 	return deadlines
+}
+
+// mountsWithoutDeadline returns the paths of the mounts that are known to have no deadline.
+func mountsWithoutDeadline(mounts []mountLine) (paths []string) {
+	for _, m := range mounts {
+		if m.EverRead && m.mount.PasswordLoginDeadline == nil {
+			paths = append(paths, m.Path)
+		}
+	}
+	return paths
 }
 
 func deadlineOf(from estate.PasswordLoginDeadline, now time.Time) passwordLoginsEndNotice {
@@ -58,11 +74,14 @@ func (n passwordLoginsEndNotice) Urgent() bool {
 	return n.Tone == toneWarning || n.Tone == toneCritical
 }
 
-// nextDeadline returns the earliest deadline that affects an integration that still needs its password. If there is no such deadline, it
-// returns the earliest of all.
-func nextDeadline(deadlines []passwordLoginsEndNotice) passwordLoginsEndNotice {
-	if len(deadlines) == 0 {
-		return passwordLoginsEndNotice{}
+// deadlineHeadline returns the heading for the earliest urgent deadline, or "" if none is urgent.
+func deadlineHeadline(deadlines []passwordLoginsEndNotice) string {
+	at := slices.IndexFunc(deadlines, passwordLoginsEndNotice.Urgent)
+	switch {
+	case at < 0:
+		return ""
+	case deadlines[at].Mounts == "":
+		return deadlines[at].Headline
 	}
-	return deadlines[max(0, slices.IndexFunc(deadlines, func(d passwordLoginsEndNotice) bool { return d.NeededPasswordCount > 0 }))]
+	return deadlines[at].Mounts + ": " + deadlines[at].Headline
 }

@@ -75,8 +75,8 @@ func TestDeadlinesCountThePasswordsThatAreNeeded(t *testing.T) {
 		}
 
 		want := []string{
-			"The reported deadline for password logins passed on 22 November 2026. 2 integrations still need a password. See what to do",
-			"3 days until the reported deadline for password logins, on 26 November 2026. 4 integrations still need a password. See what to do",
+			"test: The reported deadline for password logins passed on 22 November 2026. 2 integrations still need a password. See what to do",
+			"a, b: 3 days until the reported deadline for password logins, on 26 November 2026. 4 integrations still need a password. See what to do",
 		}
 		if !slices.Equal(got, want) {
 			t.Errorf("%s has the notices %q, want %q", target, got, want)
@@ -107,5 +107,43 @@ func TestDeadlineLinksToThePasswordsThatItCounts(t *testing.T) {
 	wantText(t, notice, "2 integrations")
 	if want := []string{"copied", "plain"}; !slices.Equal(listed, want) {
 		t.Errorf("the link lists %q, want %q", listed, want)
+	}
+}
+
+func TestEachDeadlineNamesItsMounts(t *testing.T) {
+	mount := func(path string, end any) estate.Mount {
+		return pagetest.MountWith(t, path, fields{"password_end_time": end}, withPassword("gl"))
+	}
+	f := fixtureOf(mount("dev", nil), mount("prod", pagetest.In(30*day24)), mount("test", pagetest.In(3*day24)), mount("uat", pagetest.In(3*day24)))
+	const (
+		soon     = "3 days until the reported deadline for password logins, on 26 November 2026."
+		later    = "30 days until the reported deadline for password logins, on 23 December 2026."
+		one      = " 1 integration still needs a password. See what to do"
+		two      = " 2 integrations still need a password. See what to do"
+		headline = "test, uat: Password logins may end in 3 days."
+	)
+
+	for _, tt := range []struct {
+		target, class string
+		want          []string
+	}{
+		{"/", "notice", []string{"test, uat: " + soon + two, "prod: " + later + one}},
+		{"/", "end", []string{"test, uat: " + soon, "prod: " + later, "dev: No deadline for password logins is set."}},
+		{"/?mount=prod", "notice", []string{"prod: " + later + one}},
+		{"/?mount=uat", "notice", []string{"uat: " + soon + one}},
+		{"/?mount=dev", "notice", nil},
+	} {
+		page := f.page(t, tt.target)
+		var got []string
+		for _, n := range byClass(page, tt.class) {
+			got = append(got, text(n))
+		}
+
+		if !slices.Equal(got, tt.want) {
+			t.Errorf("%s, class %s: got %q, want %q", tt.target, tt.class, got, tt.want)
+		}
+		if got := text(elements(page, "h1")[0]); got != headline {
+			t.Errorf("%s: got the heading %q, want %q", tt.target, got, headline)
+		}
 	}
 }

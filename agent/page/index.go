@@ -21,6 +21,7 @@ type indexView struct {
 	KeywordTallies           []integrationCountLink
 	UnreadableMounts         []mountLine // mounts that cannot be read
 	Deadlines                []passwordLoginsEndNotice
+	MountsWithoutDeadline    []string
 	UnfinishedMigrationsLink string // a link to the integrations that have not finished the move to tokens
 	OnlyPodHost              string // the host of the only pod, or "" if there are several
 	Problems                 []problemEntry
@@ -126,10 +127,12 @@ func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 	// between the search form and its results.
 	if !q.filtered() {
 		v.Expiries = expiryHistogramOf(all, q, now)
-		v.Migration = migrationOf(nextDeadline(v.Deadlines), all, q, now)
+		v.MountsWithoutDeadline = mountsWithoutDeadline(v.Mounts)
+		v.Migration = migrationOf(all, q, now)
 	}
 
 	// The headline gives the all-clear only if neither the mounts nor the notifications have a problem, and no deadline is near.
+	// It covers all mounts, whatever the filter.
 	v.Headline, v.Subline = emptyHeadline(v.Mounts, all)
 	if v.Headline == "" {
 		// Mounts come first, because a browser's tab shows only the first words, and the counts after them may be outdated.
@@ -137,10 +140,7 @@ func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 	}
 	v.Headline = strings.Join(strings.Fields(v.Headline+" "+v.Notifications.failureHeadline()), " ")
 	if v.Headline == "" {
-		v.Headline = allClearHeadline(all)
-		if next := nextDeadline(v.Deadlines); next.Urgent() {
-			v.Headline = next.Headline
-		}
+		v.Headline = cmp.Or(deadlineHeadline(deadlinesOf(s.Mounts, query{}, now)), allClearHeadline(all))
 	}
 	if v.Subline == "" && v.NextToExpire == nil && len(v.UnreadableMounts) == 0 {
 		v.Subline = "No password has a future expiry date."

@@ -13,7 +13,6 @@ import (
 
 // migration is the view of the migration from passwords to tokens.
 type migration struct {
-	Deadline           passwordLoginsEndNotice // the zero value if no deadline is set
 	Figures            []countOfTotal
 	ProgressSegments   []progressSegment
 	Steps              []migrationStepLine
@@ -66,7 +65,7 @@ const (
 )
 
 // migrationOf summarizes the migration to tokens in the mounts that can be read. It returns nil if they have no integration.
-func migrationOf(next passwordLoginsEndNotice, all []statusWithMount, q query, now time.Time) *migration {
+func migrationOf(all []statusWithMount, q query, now time.Time) *migration {
 	counts := map[estate.MigrationStep]int{}
 	readers := map[readerID]int{}
 	total := 0
@@ -110,7 +109,6 @@ func migrationOf(next passwordLoginsEndNotice, all []statusWithMount, q query, n
 
 	done := counts[estate.StepDone]
 	m := migration{
-		Deadline: next,
 		Figures: []countOfTotal{
 			{Count: formatInt(withToken), Total: formatInt(total), Label: "integrations have a working token"},
 			{Count: formatInt(needed), Total: formatInt(passwords), Label: "passwords are still needed"},

@@ -86,12 +86,13 @@ func TestPasswordReadersAreNamed(t *testing.T) {
 }
 
 func TestMoveProgress(t *testing.T) {
-	m := indexViewOf(moving(t).Snapshot()).Migration
+	v := indexViewOf(moving(t).Snapshot())
+	m, deadline := v.Migration, v.Deadlines[0]
 	if got := []string{m.Figures[0].Count, m.Figures[1].Count, m.Figures[1].Total, m.Figures[2].Count}; strings.Join(got, " ") != "4 6 6 1" {
 		t.Errorf("with a working token, still needed, of those with a password, done: %v", got)
 	}
-	if want := "127 days until the reported deadline for password logins, on 31 March 2027."; m.Deadline.Text != want || m.Deadline.Tone != toneQuiet {
-		t.Errorf("got %+v", m.Deadline)
+	if want := "127 days until the reported deadline for password logins, on 31 March 2027."; deadline.Text != want || deadline.Tone != toneQuiet {
+		t.Errorf("got %+v", deadline)
 	}
 	if m.Readers[0].Name != "approle" || m.Readers[0].PasswordsReadText != "2 passwords" || len(m.Readers) != 5 {
 		t.Errorf("they are read by %v", m.Readers)
