@@ -43,7 +43,7 @@ type moduleLine struct {
 
 func accountOf(r statusWithMount, s statusDetails, now time.Time) accountCard {
 	a := accountCard{
-		diagnosis:      diagnosisOf(r.Message, r.RepairCommand, r.Warnings),
+		diagnosis:      diagnosisOf(r.Message, r.RepairCommand, r.Warnings).withUnlockWait(r, now),
 		Badge:          badgeOf(r),
 		Username:       r.Username,
 		Host:           oracle.Host(r.ServerURL),

@@ -87,7 +87,7 @@ func integrationProblemOf(s estate.Snapshot, p estate.Problem, whole estate.Caus
 
 	it := integrationProblem{
 		integrationLine:         integrationLineOf(first, q, now),
-		diagnosis:               diagnosisOf(advice.Message, advice.RepairCommand, withoutRotationOffWarning(first, advice.Warnings)),
+		diagnosis:               diagnosisOf(advice.Message, advice.RepairCommand, withoutRotationOffWarning(first, advice.Warnings)).withUnlockWait(first, now),
 		DiagnosisIsExample:      !adviceFitsAll,
 		ShowMount:               s.NamesNeedMount(),
 		AffectedSince:           momentOf(badgeSince(statusWithMount{&oldest, mount}), now),

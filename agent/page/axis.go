@@ -180,7 +180,7 @@ func (a axis) states(events []estate.Event, now time.Time) []timeBarSegment {
 			continue
 		}
 		part := a.segment(e.Time, until, stateTone(e.ToState))
-		part.Title = stateLabel(e.ToState) + " from " + e.Time.UTC().Format("2 Jan 2006, 15:04")
+		part.Title = eventStateLabel(e) + " from " + e.Time.UTC().Format("2 Jan 2006, 15:04")
 		parts = append(parts, part)
 	}
 

@@ -149,7 +149,7 @@ func standbyOf(r statusWithMount, s statusDetails, now time.Time) *accountCard {
 	other := statusWithMount{Status: &status, mount: r.mount}
 	extra := parseStatusDetails(&status)
 	a := accountOf(other, extra, now)
-	a.Action.IsSecondary = r.RepairCommand != ""
+	a.Action.IsSecondary = a.Action.IsSecondary || r.RepairCommand != ""
 	a.StandbyFacts = slices.Concat(credentialFacts(other, now).Facts, checkFacts(other, now).Facts, guardFacts(other, extra, now).Facts)
 	return &a
 }
@@ -170,8 +170,14 @@ func eventLines(events []estate.Event, now time.Time) []eventLine {
 	events = slices.Clone(events)
 	slices.SortStableFunc(events, func(a, z estate.Event) int { return cmp.Compare(z.Seq, a.Seq) })
 	var shown []eventLine
-	for _, e := range events {
+	for i, e := range events {
+		from := stateBadge(e.FromState, usualSeverity(e.FromState))
+		if i+1 < len(events) && events[i+1].ToState == e.FromState {
+			from.Label = eventStateLabel(events[i+1])
+		}
 		to := stateBadge(e.ToState, usualSeverity(e.ToState))
+		to.Label = eventStateLabel(e)
+
 		view := eventLine{
 			Seq:             e.Seq,
 			At:              momentOf(&e.Time, now),
@@ -180,7 +186,7 @@ func eventLines(events []estate.Event, now time.Time) []eventLine {
 			Reason:          string(e.Reason),
 			Version:         e.CredentialVersion,
 			Actor:           actorText(e.Actor),
-			SameState:       e.FromState == e.ToState,
+			SameState:       from.Label == to.Label,
 			Username:        e.Username,
 			RolesChangeText: estate.RolesChange{Added: e.RolesAdded, Removed: e.RolesRemoved}.String(),
 			Tone:            to.Tone,
@@ -197,7 +203,6 @@ func eventLines(events []estate.Event, now time.Time) []eventLine {
 		}
 
 		if e.FromState != "" && !view.SameState {
-			from := stateBadge(e.FromState, usualSeverity(e.FromState))
 			view.From = &from
 		}
 		shown = append(shown, view)

@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+	"time"
 
 	"golang.org/x/net/html"
 
@@ -255,5 +256,28 @@ func TestPageShowsEachTextThatLineSharesWithStatus(t *testing.T) {
 		if !strings.Contains(body, value) {
 			t.Errorf("the page lacks %s, want %q: copy it in integrationLineOf, and show it in templates/integration.html", name, value)
 		}
+	}
+}
+
+func TestHistoryNamesWaitAfterUnlock(t *testing.T) {
+	f := fixtureOf(pagetest.Mount(t, "m", nil, pagetest.OK("gl")))
+	add := func(kind account.EventKind, from account.State, reason account.Reason) {
+		to, _ := reason.ShownAs()
+		seq := int64(len(f.Events) + 1)
+		at := now.Add(time.Duration(seq-10) * day24)
+		f.Events = append(f.Events, estate.Event{Seq: seq, Time: at, Kind: kind, FromState: from, ToState: to, Reason: reason})
+	}
+	add(account.EventCheck, account.StateLocked, account.ReasonUnlockedWaiting)
+	add(account.EventHold, account.StateRejected, account.ReasonLoginRefused)
+	add(account.EventRelease, account.StateRejected, account.ReasonUnlockedWaiting)
+
+	page := f.page(t, "/integrations/m/gl")
+
+	lines := byClass(page, "line")
+	wantText(t, lines[2], "Locked → to Waiting after an unlock")
+	wantText(t, lines[1], "Waiting after an unlock → to Rejected")
+	wantText(t, lines[0], "stays Rejected")
+	if got := text(elements(byClass(page, "chart")[0], "title")[0]); !strings.HasPrefix(got, waitingAfterUnlock) {
+		t.Errorf("the chart's band begins with %q, want %q", got, waitingAfterUnlock)
 	}
 }

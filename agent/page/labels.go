@@ -48,12 +48,26 @@ func badgeOf(r statusWithMount) badge {
 		m.Label = "Needs attention"
 	} else if r.Reason == account.ReasonExpiring && r.ExpiresByPolicyOnly() {
 		m.Label = "Near maximum age"
+	} else if r.Reason == account.ReasonUnlockedWaiting && !r.RefusedAfterRelease {
+		m.Label = waitingAfterUnlock
 	}
 	return m.lastKnown(r.mount)
 }
 
 // disabledInVault is the badge label of an integration or signer that an operator has disabled.
 const disabledInVault = "Disabled in Vault"
+
+// waitingAfterUnlock replaces the label "Rejected" until a login follows an unlock. A release that Oracle rejects leads to the same reason,
+// but keeps the state's label, because it proves no unlock.
+const waitingAfterUnlock = "Waiting after an unlock"
+
+// eventStateLabel returns the label of the state after an event.
+func eventStateLabel(e estate.Event) string {
+	if e.Reason == account.ReasonUnlockedWaiting && e.Kind != account.EventRelease {
+		return waitingAfterUnlock
+	}
+	return stateLabel(e.ToState)
+}
 
 // stateLabelOverride returns a badge label for a reason whose state would mislead: the state is ok despite the problem, or its name does not
 // describe the problem well. For all other reasons, it returns "".

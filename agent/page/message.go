@@ -3,6 +3,7 @@ package page
 import (
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
@@ -12,10 +13,23 @@ type diagnosis struct {
 	Message  string
 	Action   command
 	Warnings []string
+
+	WarningsUnfolded bool // the list of problems shows the warnings without a click
 }
 
 func diagnosisOf(message, action string, warnings []string) diagnosis {
 	return diagnosis{Message: message, Action: command{Line: action}, Warnings: wording.WarningsForAgentUsers(warnings)}
+}
+
+// withUnlockWait returns d as it is shown for r. While the engine waits after an unlock, the action only shows how the wait stands, so it is
+// not highlighted. The warnings are unfolded instead, because they have the commands that end the wait.
+func (d diagnosis) withUnlockWait(r statusWithMount, now time.Time) diagnosis {
+	waitsUntilTime := r.Reason == account.ReasonUnlockedWaiting && guardRank(r, now) == guardHeldUntilTime
+	if waitsUntilTime && !r.PasswordExpiredOrReplaced(now) { // the action for such a password is its repair
+		d.Action.IsSecondary = true
+		d.WarningsUnfolded = true
+	}
+	return d
 }
 
 // command is a shell line that the reader can copy.

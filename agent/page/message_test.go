@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"golang.org/x/net/html"
 
@@ -99,4 +100,44 @@ func TestOwnCommandsQuoteMount(t *testing.T) {
 	gl := pagetest.OK("gl").With(pagetest.Signed("both")).With(fields{"auto_rotate": false, "password_retirement": "possible"})
 	wantText(t, fixtureOf(pagetest.Mount(t, "team b", nil, gl)).page(t, "/integrations/team%20b/gl"),
 		"vault read 'team b/status/gl'", "vault write -f 'team b/retire/gl'", "vault patch 'team b/integrations/gl' auto_rotate=true")
+}
+
+func TestWaitAfterUnlock(t *testing.T) {
+	waiting := pagetest.OK("gl").With(pagetest.Because(account.ReasonUnlockedWaiting)).With(fields{
+		"held":       true,
+		"held_until": pagetest.In(time.Hour),
+		"action":     "the action",
+		"warnings":   []string{"Or run `the release`."},
+	})
+
+	for name, tt := range map[string]struct {
+		change      fields
+		label       string
+		highlighted bool
+	}{
+		"during the wait":          {nil, waitingAfterUnlock, false},
+		"after a rejected release": {fields{"release_refused": true}, "Rejected", false},
+		"after the wait":           {fields{"held": false, "held_until": nil}, waitingAfterUnlock, true},
+		"a person must act":        {fields{"held_until": nil}, waitingAfterUnlock, true},
+		"the password has expired": {fields{"directory_view": fields{"expired": true}}, waitingAfterUnlock, true},
+		"another hold":             {pagetest.Because(account.ReasonLoginRefused), "Rejected", true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := fixtureOf(pagetest.Mount(t, "m", nil, waiting.With(tt.change)))
+
+			for _, target := range []string{"/", "/integrations/m/gl"} {
+				page := f.page(t, target)
+				if got := text(byClass(page, "mark")[0]); !strings.HasPrefix(got, tt.label) {
+					t.Errorf("%s: got the badge %q, want %q", target, got, tt.label)
+				}
+				if got := attr(byClass(page, "command")[0], "class") == "command"; got != tt.highlighted {
+					t.Errorf("%s: the action is highlighted: %t, want %t", target, got, tt.highlighted)
+				}
+			}
+
+			if folded := !hasAttr(byClass(f.page(t, "/"), "further")[0], "open"); folded != tt.highlighted {
+				t.Errorf("the warnings are folded: %t, want %t", folded, tt.highlighted)
+			}
+		})
+	}
 }
