@@ -2,6 +2,9 @@ package web
 
 import (
 	"net/http"
+	"net/url"
+	"path"
+	"strings"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/prometheus/client_golang/prometheus"
@@ -32,8 +35,8 @@ type Agent interface {
 // may reach it.
 func New(agent Agent, page http.Handler, gatherer prometheus.Gatherer, log hclog.Logger) http.Handler {
 	mux := http.NewServeMux()
-	for _, path := range []string{"/{$}", "/integrations/", "/assets/"} {
-		mux.Handle("GET "+path, page)
+	for _, pattern := range []string{"/{$}", "/integrations/", "/assets/{file}"} {
+		mux.Handle("GET "+pattern, page)
 	}
 
 	mux.Handle("GET "+metricsPath, promhttp.HandlerFor(gatherer, promhttp.HandlerOpts{
@@ -43,12 +46,12 @@ func New(agent Agent, page http.Handler, gatherer prometheus.Gatherer, log hclog
 		MaxRequestsInFlight: maxConcurrentScrapes,
 	}))
 
-	for _, path := range healthPaths() {
-		mux.HandleFunc("GET "+path, func(w http.ResponseWriter, _ *http.Request) { serveHealth(w, agent) })
+	for _, probe := range healthPaths() {
+		mux.HandleFunc("GET "+probe, func(w http.ResponseWriter, _ *http.Request) { serveHealth(w, agent) })
 	}
 
-	for _, path := range readinessPaths() {
-		mux.HandleFunc("GET "+path, func(w http.ResponseWriter, _ *http.Request) { serveReadiness(w, agent) })
+	for _, probe := range readinessPaths() {
+		mux.HandleFunc("GET "+probe, func(w http.ResponseWriter, _ *http.Request) { serveReadiness(w, agent) })
 	}
 
 	mux.HandleFunc("GET /api/v1/report", func(w http.ResponseWriter, _ *http.Request) { serveReport(w, agent.Snapshot(), log) })
@@ -56,8 +59,33 @@ func New(agent Agent, page http.Handler, gatherer prometheus.Gatherer, log hclog
 
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		setSecurityHeaders(w.Header())
+		if target, found := redirectTarget(r.URL); found {
+			w.Header().Set("Location", target) // http.Redirect would make it absolute
+			w.WriteHeader(http.StatusTemporaryRedirect)
+			return
+		}
 		mux.ServeHTTP(w, r)
 	})
+}
+
+// redirectTarget returns the address of the page that u means, and reports whether that differs from u. The address is relative, because
+// the absolute redirects of http.ServeMux would lead out of a reverse proxy's path prefix.
+func redirectTarget(u *url.URL) (target string, found bool) {
+	asked := u.EscapedPath()
+	meant := path.Clean("/" + asked)
+	if meant == "/integrations" { // the index lists them
+		meant = "/"
+	}
+	if meant == asked {
+		return "", false
+	}
+
+	depth := max(0, strings.Count(asked, "/")-1)
+	target = "." + strings.Repeat("/..", depth) + meant
+	if u.RawQuery != "" {
+		target += "?" + u.RawQuery
+	}
+	return target, true
 }
 
 func setSecurityHeaders(header http.Header) {

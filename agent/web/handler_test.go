@@ -95,7 +95,7 @@ func TestRoutes(t *testing.T) {
 		"not ready, without a fault":    {starting, "GET", "/-/ready", 503, "Not ready yet"},
 		"metrics of an unhealthy agent": {unhealthy, "GET", "/metrics", 200, "answer 42"},
 		"the report":                    {healthy, "GET", "/api/v1/report", 200, `"schema":"oracle-financials.report/v1"`},
-		"an unknown path":               {healthy, "GET", "/debug/pprof/", 404, ""},
+		"an unknown path":               {healthy, "GET", "/debug/pprof", 404, ""},
 		"a path below the page":         {healthy, "GET", "/index.html", 404, ""},
 		"reload with GET":               {healthy, "GET", "/-/reload", 405, ""},
 		"reload with PUT":               {healthy, "PUT", "/-/reload", 405, ""},
@@ -318,5 +318,34 @@ func TestBrokenSeriesDoesNotHideOthers(t *testing.T) {
 	answer := send(web.New(&fakeAgent{}, http.HandlerFunc(fakePage), partialGatherer{}, hclog.NewNullLogger()), "GET", "/metrics")
 	if got := answer.Body.String(); answer.Code != 200 || !strings.Contains(got, "known 1") {
 		t.Errorf("got %d: %s", answer.Code, got)
+	}
+}
+
+func TestRedirectsStayUnderPathPrefix(t *testing.T) {
+	t.Parallel()
+	const prefix = "/ops/oracle"
+	proxy := httptest.NewServer(http.StripPrefix(prefix, handler(&fakeAgent{})))
+	t.Cleanup(proxy.Close)
+
+	for asked, want := range map[string]string{
+		"/integrations":                    "/",
+		"/integrations/?refresh=on":        "/?refresh=on",
+		"/integrations/m/gl/":              "/integrations/m/gl",
+		"/integrations/a%20b/m/gl%2F1/?q=": "/integrations/a%20b/m/gl%2F1?q=",
+		"/integrations/m//gl":              "/integrations/m/gl",
+		"//integrations/m/gl":              "/integrations/m/gl",
+		"//localhost/":                     "/localhost",
+		"/assets":                          "/assets",
+		"/assets/":                         "/assets",
+	} {
+		response, err := proxy.Client().Get(proxy.URL + prefix + asked)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_ = response.Body.Close()
+
+		if got := response.Request.URL.String(); got != proxy.URL+prefix+want {
+			t.Errorf("%s leads to %s, want %s", prefix+asked, got, prefix+want)
+		}
 	}
 }
