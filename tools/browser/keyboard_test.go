@@ -54,7 +54,7 @@ func TestEverythingIsReachableByKeyboard(t *testing.T) {
 				"Next", "Metrics",
 			},
 		},
-		"cards": {"/?size=25", display{width: 1024, height: 768}, []string{"See them by date", "State", "Rotation", "Next"}},
+		"cards": {"/?size=25", display{width: 768, height: 1024}, []string{"See them by date", "State", "Rotation", "Next"}},
 		"phone": {"/?size=25&q=gl", phone, []string{"Show", "State", "Rotation", "gl-prod"}},
 		"one":   {"/integrations/oracle-financials/gl-prod", phone, []string{"All integrations", "80 older events", "Readiness"}},
 	} {

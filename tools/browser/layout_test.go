@@ -68,6 +68,35 @@ func TestPhoneShowsWholeProblemAndOneLinePerIntegration(t *testing.T) {
 	}
 }
 
+func TestLaptopShowsTable(t *testing.T) {
+	t.Parallel()
+	b := open(t, serve(t, refusedOnSixPods(t)), "/", desktop)
+
+	for _, width := range []int64{1024, 1200} {
+		b.emulate(t, display{width: width, height: 800})
+		if height := evaluate[int](t, b, "document.querySelector('.integrations tbody tr:last-child').offsetHeight"); height > 80 {
+			t.Errorf("in a window of %d pixels, a row is %d pixels high, want at most 80", width, height)
+		}
+	}
+}
+
+func TestMouseCanSortAtEveryWidth(t *testing.T) {
+	t.Parallel()
+	b := open(t, serve(t, pagetest.Healthy(t)), "/", desktop)
+
+	for _, device := range []display{{width: 1200, height: 800}, {width: 768, height: 1024}, phone} {
+		b.emulate(t, device)
+		hidden := evaluate[[]string](t, b, `[...document.querySelectorAll('.integrations thead a')].filter(a => {
+			a.scrollIntoView({block: 'center'})
+			const r = a.getBoundingClientRect()
+			return !a.contains(document.elementFromPoint(r.x + r.width / 2, r.y + r.height / 2))
+		}).map(a => a.textContent)`)
+		if len(hidden) > 0 {
+			t.Errorf("in a window of %d pixels, a click misses the headings %q", device.width, hidden)
+		}
+	}
+}
+
 func TestPhoneFoldsMenusUntilAChoiceIsMade(t *testing.T) {
 	t.Parallel()
 	b := open(t, serve(t, refusedOnSixPods(t)), "/", phone)
@@ -109,7 +138,7 @@ func TestNoWordIsBrokenInBadge(t *testing.T) {
 	t.Parallel()
 	b := open(t, serve(t, pagetest.EveryReason(t)), "/?size=100", desktop)
 	devices := []display{paper, {width: 703, height: 1000, print: true}} // A4 in landscape and upright
-	for _, width := range []int64{320, 641, 897, 1273, 1440} {           // the narrowest window of each layout, and a usual one
+	for _, width := range []int64{320, 641, 993, 1273, 1440} {           // the narrowest window of each layout, and a usual one
 		devices = append(devices, display{width: width, height: 900})
 	}
 

@@ -88,10 +88,10 @@ func TestEveryPageInBrowser(t *testing.T) {
 	b := newTab(t, root) // one tab for all pages, because each tab starts a process
 	for i, k := range kinds() {
 		t.Run(k.name, func(t *testing.T) {
-			displays, widths := k.displays, []int64{1273, 320} // the narrowest windows with tables and with cards
+			displays, widths := k.displays, []int64{1273, 993, 320} // the narrowest windows with wide tables, tight tables and cards
 			if soak(i) {
 				displays = []display{desktop, desktop.withDark(true), phone.withDark(true), paper.withDark(true)}
-				widths = append(widths, 360, 768, 1272, 1920)
+				widths = append(widths, 360, 768, 992, 1200, 1920)
 			}
 			show(k.agent(t))
 			b.visit(t, k.path, desktop)
