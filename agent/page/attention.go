@@ -82,12 +82,13 @@ func integrationProblemOf(s estate.Snapshot, p estate.Problem, whole estate.Caus
 	advice, adviceFitsAll := p.Advice(whole)
 	mount := &s.Mounts[slices.IndexFunc(s.Mounts, func(m estate.Mount) bool { return m.Path == p[0].Mount })]
 	first := statusWithMount{&p[0], mount}
+	warnings := withoutRotationOffWarning(first, advice.Warnings)
 	owners := p.Owners()
 	oldest := slices.MinFunc(p, func(a, z estate.Status) int { return estate.CompareTimes(a.StateSince, z.StateSince) })
 
 	it := integrationProblem{
 		integrationLine:         integrationLineOf(first, q, now),
-		diagnosis:               diagnosisOf(advice.Message, advice.RepairCommand, withoutRotationOffWarning(first, advice.Warnings)).withUnlockWait(first, now),
+		diagnosis:               diagnosisOf(advice.Message, advice.RepairCommand, warnings).withUnlockWait(first, now),
 		DiagnosisIsExample:      !adviceFitsAll,
 		ShowMount:               s.NamesNeedMount(),
 		AffectedSince:           momentOf(badgeSince(statusWithMount{&oldest, mount}), now),
