@@ -60,7 +60,7 @@ test-all: test ## Run the tests of every tier
 	$(MAKE) --no-print-directory test-slow
 
 test-slow: ## Run what test-all adds to test: test-sim, test-e2e and test-browser
-	scripts/tool.sh vault promtool prometheus jq chromium axe -- $(MAKE) --no-print-directory -j3 test-browser test-e2e test-sim
+	scripts/tool.sh vault promtool prometheus jq chromium axe nginx -- $(MAKE) --no-print-directory -j3 test-browser test-e2e test-sim
 
 # One package more than there are processors, because some tests wait.
 test-unit:
@@ -82,7 +82,7 @@ test-e2e: ## Run the tests with the tag e2e, which start Vault, Prometheus or a 
 
 # CHROMIUM_VERSION makes the test cache notice another browser.
 test-browser: ## Test the status page in Chromium
-	scripts/tool.sh chromium axe -- bash -c \
+	scripts/tool.sh chromium axe nginx -- bash -c \
 		'CHROMIUM_VERSION="$$("$$CHROMIUM_BIN" --version 2>/dev/null)" go test -C tools/browser -vet=off -timeout 20m ./...'
 
 # This is no tier, because it compiles Kubernetes' types, which takes two minutes the first time.

@@ -48,6 +48,7 @@ func TestDirectoryReadOmitsSecret(t *testing.T) {
 		want := map[string]any{
 			"type": kind, "url": m.Sim.URL(), "username": mounttest.AdminUser, "allowed_usernames": []string{"API_*"},
 			"ca_cert": strings.TrimSpace(string(m.Sim.CACertPEM())), "timeout": int64(30), "secret_set": true, "state": "ok", "rotation_phase": "idle",
+			"severity": "ok", "reason": "logged_in",
 		}
 
 		if kind == "identity_domain" {

@@ -57,7 +57,7 @@ func directoryRotationFailed(d account.Directory, now time.Time) diagnosis {
 // directoryExpiryUnknown returns the diagnosis for a directory whose own password was stored without its date.
 func directoryExpiryUnknown(d account.Directory) diagnosis {
 	return undated(d.UserOrClientID, d.PasswordExpiry.Expiry, directoryTarget(d)).
-		withEffect("Applications are not affected, but rotations stop when the directory's own password expires.").
+		withEffect("Applications are not affected, but rotations may stop.").
 		note(offerCommandText("To replace it", rotateDirectoryAction(d.Mount, d.Name)), acceptUnknownExpiryNote(directoryTarget(d)))
 }
 

@@ -273,7 +273,7 @@ func (t messageInput) unlocked() diagnosis {
 
 	until, waiting := t.Ledger.ActiveUnlockDelayEnd(t.Policy.Limits, t.now)
 	if waiting {
-		progress := t.progressCommand()
+		progress := t.statusCommand() // a check would send no login, and change nothing
 		if until.Before(t.Integration.PausedUntil) {
 			progress = t.checkCommand()
 		}

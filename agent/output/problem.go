@@ -140,10 +140,16 @@ func (v StatusView) notes() []explanationLine {
 // shows the same deadlines at its top.
 func (v StatusView) deadlineNotes() (notes []explanationLine) {
 	for _, d := range v.Deadlines {
-		if d.Urgent(v.Now) {
-			notes = append(notes, explanationLine{text: d.CountdownText(v.Now) + " In all, applications may still need " +
-				countText(d.NeedsPasswordCount, "password") + ". The guide is docs/move-off-passwords.md."})
+		if !d.Urgent(v.Now) {
+			continue
 		}
+
+		where := "In all"
+		if len(d.Mounts) < len(v.Mounts) {
+			where = "That date is for " + PrintableLine(strings.Join(d.Mounts, ", ")) + ". There"
+		}
+		notes = append(notes, explanationLine{text: d.CountdownText(v.Now) + " " + where + ", applications may still need " +
+			countText(d.NeedsPasswordCount, "password") + ". The guide is docs/move-off-passwords.md."})
 	}
 	return notes
 }

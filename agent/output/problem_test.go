@@ -124,3 +124,16 @@ func TestOnlyTheTableNamesANearDeadline(t *testing.T) {
 		}
 	}
 }
+
+func TestDeadlineOfSomeMountsNamesThem(t *testing.T) {
+	t.Parallel()
+	e := output.StatusView{
+		Mounts:    []string{"erp-prod", "erp-test"},
+		Statuses:  []estate.Status{status(t, "erp-prod", "gl", account.SeverityOK, account.StateOK, `"username":"GL"`)},
+		Deadlines: []estate.PasswordLoginDeadline{{End: now().AddDate(0, 0, 10), Mounts: []string{"erp-test"}, NeedsPasswordCount: 1}},
+	}
+
+	if text := render(t, e, output.Text, output.Style{}); !strings.Contains(text, "erp-test") {
+		t.Errorf("got %q, want the mount of the deadline", text)
+	}
+}

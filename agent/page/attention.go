@@ -120,7 +120,7 @@ func integrationProblemOf(s estate.Snapshot, p estate.Problem, whole estate.Caus
 // nearly every row would repeat that warning, and the page's summary already counts these integrations. Warnings have no codes, so the
 // warning is recognized by the command in its text.
 func withoutRotationOffWarning(r statusWithMount, warnings []string) []string {
-	return slices.DeleteFunc(slices.Clone(warnings), func(w string) bool { return r.RotationOff() && strings.Contains(w, "auto_rotate=true") })
+	return slices.DeleteFunc(slices.Clone(warnings), func(w string) bool { return r.AutoRotateAvailable && strings.Contains(w, "auto_rotate=true") })
 }
 
 // IntegrationCount returns the number of affected integrations.

@@ -172,6 +172,8 @@ func rotationFacts(r statusWithMount, now time.Time) factPanel {
 	}
 	if r.RotationOff() {
 		next.Text = "not rotating yet"
+	}
+	if r.AutoRotateAvailable {
 		next.Note = "Once applications read the password from this engine, run:"
 		next.Command = command{Line: r.commandBuilder().Patch("integrations/"+r.Name, "auto_rotate=true"), IsSecondary: true}
 	}

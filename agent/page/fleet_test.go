@@ -60,7 +60,7 @@ func TestEveryReasonIsGroupedByPod(t *testing.T) {
 
 func TestImportedUserCanBeFound(t *testing.T) {
 	f := fixtureOf(pagetest.Mount(t, "m", nil, pagetest.OK("other"), pagetest.OK("gl").With(fields{
-		"owner": "Zoë <R&D>", "description": "Nightly journals", "auto_rotate": false, "next_rotation_time": nil,
+		"owner": "Zoë <R&D>", "description": "Nightly journals", "auto_rotate": false, "auto_rotate_available": true, "next_rotation_time": nil,
 		"roles_change": fields{"time": pagetest.In(-time.Hour), "account": "GL_B", "added": []string{"Auditor"}},
 	})))
 	for _, search := range []string{"ZO%C3%8B", "journals+nightly", keywordRotationOff, keywordRoles} {
@@ -158,4 +158,10 @@ func TestAdviceForAPodQuotesOracle(t *testing.T) {
 	problem := byClass(fixtureOf(pagetest.Mount(t, "m", nil, all...)).page(t, "/"), "trouble")[0]
 
 	wantText(t, problem, "m/release", "For u1", "<b>Suspended</b>", "differ")
+}
+
+func TestRotationIsNotOfferedIfNothingWouldRotate(t *testing.T) {
+	f := fixtureOf(pagetest.Mount(t, "m", nil, pagetest.OK("gl").With(fields{"auto_rotate": false})))
+
+	wantAbsent(t, f.page(t, "/integrations/m/gl"), "auto_rotate=true")
 }

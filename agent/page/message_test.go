@@ -97,7 +97,7 @@ func TestEveryDiagnosisShowsActionAndWarnings(t *testing.T) {
 }
 
 func TestOwnCommandsQuoteMount(t *testing.T) {
-	gl := pagetest.OK("gl").With(pagetest.Signed("both")).With(fields{"auto_rotate": false, "password_retirement": "possible"})
+	gl := pagetest.OK("gl").With(pagetest.Signed("both")).With(fields{"auto_rotate": false, "auto_rotate_available": true, "password_retirement": "possible"})
 	wantText(t, fixtureOf(pagetest.Mount(t, "team b", nil, gl)).page(t, "/integrations/team%20b/gl"),
 		"vault read 'team b/status/gl'", "vault write -f 'team b/retire/gl'", "vault patch 'team b/integrations/gl' auto_rotate=true")
 }

@@ -65,7 +65,7 @@ func TestRowsOmitWarningThatRotationIsOff(t *testing.T) {
 	s.Integration.Rotation = account.RotationStatus{Method: account.MethodDirectory, AnyPasswordEverWorked: true}
 	s.Policy.RotationPeriod, s.HostAllowed = 30*account.Day, true
 	f := fixtureOf(pagetest.Mount(t, "m", nil,
-		locked("gl").With(fields{"auto_rotate": false, "warnings": []string{wording.ScheduleWarning(s, now), "Another."}})))
+		locked("gl").With(fields{"auto_rotate_available": true, "warnings": []string{wording.ScheduleWarning(s, now), "Another."}})))
 	row := byClass(f.page(t, "/"), "trouble")[0]
 	wantText(t, row, "1 warning", "Another.")
 	wantAbsent(t, row, "no schedule rotates")

@@ -260,7 +260,7 @@ func History() []estate.Event {
 func Hostile(t testing.TB, text string) Agent {
 	one := OK("gl-prod").With(Fields{
 		"name": text, "message": text, "action": text, "username": text, "server_url": text, "policy": text, "reason": text,
-		"owner": text, "description": text, "directory": text, "auto_rotate": false,
+		"owner": text, "description": text, "directory": text, "auto_rotate": false, "auto_rotate_available": true,
 		"roles_change":     Fields{"time": In(-time.Hour), "added": []string{text}, "removed": []string{text}},
 		"modules_selected": []string{text}, "modules": Fields{text: Fields{"result": text, "http_status": 200, "probe": text}},
 		"warnings": []string{text, "`" + text + "`"}, "last_rotation_error": text, "rotation_phase": text, "confidence": text, "severity": "warning",

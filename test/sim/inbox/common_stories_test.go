@@ -61,7 +61,7 @@ func podDown(s *site) {
 }
 
 func podDownWithDirectory(s *site) {
-	s.Put("directories/fusion", s.FusionFields(nil))
+	s.Put("directories/fusion", s.FusionFields(datedNow()))
 	s.install(fields{"directory": "fusion"})
 	s.failFor(3*time.Hour, mounttest.Unavailable)
 	s.pass(6 * time.Hour)
@@ -227,7 +227,7 @@ func fourLocks(s *site) {
 }
 
 func pairWithCopies(s *site) {
-	s.Put("directories/fusion", s.FusionFields(nil))
+	s.Put("directories/fusion", s.FusionFields(datedNow()))
 	s.add(1, 1, 59*day, fields{
 		"directory":        "fusion",
 		"auto_rotate":      false,
@@ -296,7 +296,7 @@ func deletedUser(s *site) {
 func lockedStandby(delay time.Duration) func(*site) {
 	return func(s *site) {
 		s.keepLocks()
-		s.Put("directories/fusion", s.FusionFields(nil))
+		s.Put("directories/fusion", s.FusionFields(datedNow()))
 		s.add(1, 1, 9*day, fields{"directory": "fusion", "standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword})
 		s.FailLogins(mounttest.StandbyUser, oraclesim.DefaultLockThreshold)
 		s.awaitMail(2 * time.Hour)

@@ -48,7 +48,7 @@ func newMigration(s *site) *migration {
 	s.setSwitches(func(switches *oraclesim.Switches) { switches.PasswordMaxAge = 365 * day })
 	s.Put("policies/default", fields{"password_max_age": "365d", "rotation_schedule": "0 22 21 * *"})
 	s.Put("directories/domain", s.DomainFields(nil))
-	s.Put("directories/fusion", s.FusionFields(fields{"policy": "default"}))
+	s.Put("directories/fusion", s.FusionFields(mounttest.Merge(datedNow(), fields{"policy": "default"})))
 	s.addSigner(nil)
 
 	standby := userOf(pair) + "B"

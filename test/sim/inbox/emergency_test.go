@@ -145,7 +145,7 @@ func (e *emergency) install() {
 	entry := fields{}
 	switch e.directory {
 	case "fusion":
-		f.Put("directories/d", f.FusionFields(nil))
+		f.Put("directories/d", f.FusionFields(datedNow()))
 		entry["directory"] = "d"
 		f.directoryUsers = []string{mounttest.AdminUser}
 		e.keepInSafe(mounttest.AdminUser, mounttest.AdminSecret)

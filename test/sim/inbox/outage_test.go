@@ -215,7 +215,7 @@ func TestActivationWithWrongPasswordLocksNobody(t *testing.T) {
 			t.Parallel()
 			play(t, func(s *site) {
 				f := newFirm(s, rand.New(rand.NewPCG(1, 1)))
-				s.Put("directories/d", s.FusionFields(nil))
+				s.Put("directories/d", s.FusionFields(datedNow()))
 				s.add(1, 1, 0, entry)
 				f.addApplication(nameOf(1), []string{userOf(1)}, 3, 5*time.Minute)
 				f.work(20 * time.Minute)

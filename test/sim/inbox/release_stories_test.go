@@ -84,7 +84,7 @@ func loginsUnanswered(s *site) {
 func newPairShift(s *site) *shift {
 	f := newFirm(s, rand.New(rand.NewPCG(1, 1)))
 	users := []string{userOf(1), userOf(1) + "_B"}
-	s.Put("directories/d", s.FusionFields(nil))
+	s.Put("directories/d", s.FusionFields(datedNow()))
 	s.must(s.pod.AddUser(oraclesim.User{Name: users[1], Password: mounttest.Password}))
 	s.add(1, 1, 0, fields{"directory": "d", "standby_username": users[1], "standby_password": mounttest.Password})
 

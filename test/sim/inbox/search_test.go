@@ -154,7 +154,7 @@ func (p *plot) install() {
 	case "domain":
 		p.Put("directories/domain", p.DomainFields(nil))
 	case "fusion":
-		p.Put("directories/fusion", p.FusionFields(nil))
+		p.Put("directories/fusion", p.FusionFields(datedNow()))
 	}
 
 	age := oneOf(p, 3*day, 3*day, 3*day, 78*day)

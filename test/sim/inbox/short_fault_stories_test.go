@@ -49,7 +49,7 @@ var (
 	fusionDirectory = part{
 		fault: oraclesim.Fault{Path: usersPath},
 		install: func(s *site, count int) {
-			s.Put("directories/fusion", s.FusionFields(nil))
+			s.Put("directories/fusion", s.FusionFields(datedNow()))
 			s.add(1, count, 11*day, fields{"directory": "fusion"})
 		},
 	}

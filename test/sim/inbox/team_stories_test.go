@@ -112,7 +112,7 @@ func teamLockedAfterRelease(c *company) {
 
 // podDownForTeams ends the outage before the checks of Treasury's integration have failed often enough to show it.
 func podDownForTeams(c *company) {
-	c.Put("directories/fusion", c.FusionFields(nil))
+	c.Put("directories/fusion", c.FusionFields(datedNow()))
 	c.addOwned(1, integrations, fields{"directory": "fusion"}, 13)
 	c.failFor(2*time.Hour+28*time.Minute, mounttest.Unavailable)
 	c.pass(3 * time.Hour)

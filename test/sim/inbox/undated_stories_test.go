@@ -19,6 +19,9 @@ import (
 
 var undated = fields{"password_set_time": ""}
 
+// datedNow returns the date of a password that has just been set.
+func datedNow() fields { return fields{"password_set_time": clock.Stamp(time.Now())} }
+
 // undatedPod stores three passwords without their dates. They get them one by one, and meanwhile one user is locked.
 func undatedPod(s *site) {
 	set := fields{"password_set_time": clock.Stamp(time.Now().Add(-10 * day))}
