@@ -21,10 +21,22 @@ type Directory struct {
 	Kind     DirectoryKind
 	Endpoint Endpoint // Endpoint.ServerURL is the URL of the directory itself
 	Login    Login    // a user name and password or, for an identity domain, an OAuth client's ID and secret
-	// SkipPolicyLookup omits the second request of a lookup in an identity domain, which reads the password policy. UserStatus.Rules is
-	// then zero.
-	SkipPolicyLookup bool
+
+	PolicyLookup PolicyLookup
 }
+
+// A PolicyLookup says how a lookup in an identity domain gets the user's password policy, which takes a second request.
+type PolicyLookup int
+
+// The values of a PolicyLookup.
+const (
+	// ReadPolicy always sends the request.
+	ReadPolicy PolicyLookup = iota
+	// ReuseRecentPolicy omits the request if the same token has read that policy, or was denied it, in the last minute.
+	ReuseRecentPolicy
+	// SkipPolicy never sends the request, and leaves UserStatus.Rules zero.
+	SkipPolicy
+)
 
 // A Tristate is a directory's answer to a yes-or-no question, or NotKnown if it gave none. NotKnown must never be treated as No.
 type Tristate string

@@ -60,10 +60,8 @@ func (c *Client) queryDomain(ctx context.Context, directory Directory, auth cred
 	switch answer.Outcome {
 	case OK:
 		look.Status = statusFromDomain(users[0], auth)
-		if !directory.SkipPolicyLookup {
-			policy := users[0].object(passwordState).object("applicablePasswordPolicy")
-			look.Status.Rules = c.queryPolicy(ctx, directory.Endpoint, auth, pathSafeID(policy, "value", auth))
-		}
+		policy := users[0].object(passwordState).object("applicablePasswordPolicy")
+		look.Status.Rules = c.lookUpPolicy(ctx, directory, auth, pathSafeID(policy, "value", auth))
 	case NoRows:
 		look.Status = UserStatus{Found: No}
 	default: // the user's status is unknown
@@ -95,15 +93,31 @@ func (c *Client) queryUsers(ctx context.Context, endpoint Endpoint, auth credent
 	return list.users, answer
 }
 
-// queryPolicy reads a password policy. On failure it returns the zero value and no error, because a client that may read users can still
-// lack the privilege to read policies.
-func (c *Client) queryPolicy(ctx context.Context, endpoint Endpoint, auth credential, id string) PasswordAndLockRules {
-	var rules PasswordAndLockRules
-	if id == "" {
-		return rules
+// lookUpPolicy returns the rules of a password policy in the way that directory.PolicyLookup selects. On failure it returns the zero value
+// and no error, because a client that may read users can still lack the privilege to read policies.
+func (c *Client) lookUpPolicy(ctx context.Context, directory Directory, auth credential, id string) PasswordAndLockRules {
+	if id == "" || directory.PolicyLookup == SkipPolicy {
+		return PasswordAndLockRules{}
 	}
 
-	c.doPastStray403(ctx, endpoint, request{
+	now := clock.Monotonic()
+	if directory.PolicyLookup == ReuseRecentPolicy {
+		if rules, found := c.tokens.findPolicy(directory, auth.token, id, now); found {
+			return rules
+		}
+	}
+
+	rules, answer := c.queryPolicy(ctx, directory.Endpoint, auth, id)
+	if isLastingPolicyOutcome(answer.Outcome) {
+		c.tokens.keepPolicy(directory, auth.token, id, policyRead{rules: rules, sentAt: now})
+	}
+	return rules
+}
+
+// queryPolicy reads a password policy. The rules are zero unless the outcome is OK.
+func (c *Client) queryPolicy(ctx context.Context, endpoint Endpoint, auth credential, id string) (PasswordAndLockRules, Answer) {
+	var rules PasswordAndLockRules
+	answer := c.doPastStray403(ctx, endpoint, request{
 		method:       http.MethodGet,
 		pathAndQuery: domainPoliciesPath + id,
 		accept:       acceptSCIM,
@@ -118,5 +132,5 @@ func (c *Client) queryPolicy(ctx context.Context, endpoint Endpoint, auth creden
 		},
 	})
 
-	return rules
+	return rules, answer
 }

@@ -157,7 +157,8 @@ const (
 	maxTokens = 256
 )
 
-// directoryTokenCache keeps the tokens of identity domains, in memory only. Its zero value is empty.
+// directoryTokenCache keeps the tokens of identity domains, and the password policies that they have read, in memory only.
+// Its zero value is empty.
 type directoryTokenCache struct {
 	mu    sync.Mutex
 	slots map[tokenCacheKey]*tokenSlot
@@ -178,6 +179,8 @@ type tokenSlot struct {
 	token        secret.Value // zero if no token is cached
 	usableUntil  time.Time    // when to stop using the token
 	issued       time.Time
+
+	policies map[string]policyRead // the password policies that token has requested, by ID
 }
 
 // find returns the cached token, unless it is about to expire or was obtained with another secret.
@@ -211,6 +214,7 @@ func (t *directoryTokenCache) keep(directory Directory, grant issuedToken) {
 	slot := t.slot(directory)
 	slot.clientSecret = directory.Login.Password
 	slot.token = grant.token
+	clear(slot.policies)
 	slot.issued = clock.Monotonic()
 	slot.usableUntil = clock.Monotonic().Add(grant.life - tokenMargin)
 }
@@ -239,7 +243,7 @@ func (t *directoryTokenCache) slot(directory Directory) *tokenSlot {
 		if t.slots == nil || len(t.slots) >= maxTokens {
 			t.slots = map[tokenCacheKey]*tokenSlot{}
 		}
-		slot = &tokenSlot{}
+		slot = &tokenSlot{policies: map[string]policyRead{}}
 		t.slots[key] = slot
 	}
 	return slot

@@ -51,7 +51,7 @@ func (e *Engine) Check(ctx context.Context, req CheckRequest) (lockout.Decision,
 	if plan.testsToken {
 		// The test of a password begins with a lookup in the directory. Without a password, the lookup is a step of its own.
 		if plan.skipsPasswordTests(req, snapshot()) {
-			if err := e.tokenChecker.refreshObservation(ctx, req.Name); err != nil {
+			if err := e.tokenChecker.refreshObservation(ctx, req); err != nil {
 				return lockout.Decision{}, err
 			}
 		}

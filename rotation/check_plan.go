@@ -5,6 +5,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/sweep"
 )
 
@@ -38,6 +39,15 @@ func (t CheckTrigger) Initiator() lockout.Initiator {
 		return lockout.ByOperator
 	}
 	return lockout.ByEngine
+}
+
+// policyLookup returns how the check gets the domain's password policy. Scheduled checks share one read, which halves their requests to the
+// domain. Whoever requests a check may just have changed the policy.
+func (t CheckTrigger) policyLookup() oracle.PolicyLookup {
+	if t == TriggerSchedule {
+		return oracle.ReuseRecentPolicy
+	}
+	return oracle.ReadPolicy
 }
 
 // eventKind returns how the integration's history lists the check.

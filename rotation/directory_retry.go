@@ -63,5 +63,5 @@ func (c *DirectoryClient) scheduledLookupFunc(i account.Integration) LookupFunc 
 	if wait := time.Until(at); onlyPing && wait > 0 && wait <= account.LastingFaultThreshold {
 		return func(context.Context) (TimedStatus, bool) { return TimedStatus{}, false }
 	}
-	return c.LookupFuncFor(i)
+	return c.lookupFunc(i, TriggerSchedule.policyLookup())
 }

@@ -62,12 +62,17 @@ func (l timedLookup) timedStatus() TimedStatus {
 
 // LookupFuncFor returns a function that looks up the integration's user in its directory. It returns nil if the integration has no directory.
 func (c *DirectoryClient) LookupFuncFor(i account.Integration) LookupFunc {
+	return c.lookupFunc(i, oracle.ReadPolicy)
+}
+
+// lookupFunc is like LookupFuncFor, but lets the caller choose how the lookup gets the password policy.
+func (c *DirectoryClient) lookupFunc(i account.Integration, policyLookup oracle.PolicyLookup) LookupFunc {
 	if i.Directory == "" {
 		return nil
 	}
 
 	return func(ctx context.Context) (TimedStatus, bool) {
-		look, err := c.lookUp(ctx, i)
+		look, err := c.lookUp(ctx, i, policyLookup)
 		if err != nil && !errors.Is(err, errDirectoryHeld) {
 			c.vault.Logger().Error("directory lookup failed", "directory", i.Directory, "integration", i.Name, "error", err)
 		}
@@ -86,13 +91,15 @@ func (c *DirectoryClient) lookupAttempt(i account.Integration, policy account.Po
 	}
 }
 
-// lookUp asks an integration's directory about its user, with a token if there is one, and otherwise with a login.
-func (c *DirectoryClient) lookUp(ctx context.Context, i account.Integration) (timedLookup, error) {
+// lookUp asks an integration's directory about its user, with a token if there is one, and otherwise with a login. A lookup with a
+// login always reads the password policy.
+func (c *DirectoryClient) lookUp(ctx context.Context, i account.Integration, policyLookup oracle.PolicyLookup) (timedLookup, error) {
 	d, err := c.loadPermitted(ctx, i)
 	if err != nil {
 		return timedLookup{}, err
 	}
 
+	d.target.PolicyLookup = policyLookup
 	look, hasToken := c.oracle.LookUpByCachedToken(ctx, d.target, i.Username)
 	if !hasToken {
 		return c.lookUpWithDetachedLogin(ctx, d, i)

@@ -167,7 +167,7 @@ func (c *DirectoryClient) pollWithDirectoryLogin(ctx context.Context, i account.
 
 // withoutExtraRequests returns target without retries and without the read of the password policy, so that a round can pace its requests.
 func withoutExtraRequests(target oracle.Directory) oracle.Directory {
-	target.SkipPolicyLookup = true
+	target.PolicyLookup = oracle.SkipPolicy
 	target.Endpoint.MaxRequestRetries = 0
 	return target
 }

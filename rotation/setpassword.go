@@ -22,7 +22,7 @@ func (r *Rotator) lookUpUser(ctx context.Context, cred account.Credential) (Time
 	}
 
 	integration := rotatingUser(cred)
-	look, err := r.directories.lookUp(ctx, integration)
+	look, err := r.directories.lookUp(ctx, integration, oracle.ReadPolicy)
 	switch {
 	case err != nil:
 		return TimedStatus{}, unsentLookupOutcome(integration, err), nil

@@ -107,14 +107,18 @@ func recordAfterTokenCheck(s account.Snapshot, verified tokenVerification, least
 }
 
 // refreshObservation asks the integration's directory about the user, who may be locked although the check gets a token.
-func (c *tokenChecker) refreshObservation(ctx context.Context, name string) error {
-	s, found := c.cache.Snapshot(name)
+func (c *tokenChecker) refreshObservation(ctx context.Context, req CheckRequest) error {
+	s, found := c.cache.Snapshot(req.Name)
 	if !found || s.Integration.Directory == "" {
 		return nil
 	}
+
+	attempt := c.directories.lookupAttempt(s.Integration, s.Policy)
+	attempt.Lookup = c.directories.lookupFunc(s.Integration, req.Trigger.policyLookup())
+
 	limited, cancel := c.jobs.LoginContext(ctx)
 	defer cancel()
-	return c.verifier.Observe(limited, s.Integration.Account(), c.directories.lookupAttempt(s.Integration, s.Policy))
+	return c.verifier.Observe(limited, s.Integration.Account(), attempt)
 }
 
 // ReadToken returns a token for a reader. If the identity domain has begun or stopped refusing the user since the last check, ReadToken
