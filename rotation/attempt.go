@@ -2,7 +2,6 @@ package rotation
 
 import (
 	"context"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
@@ -32,8 +31,6 @@ type Attempt struct {
 	SkipChargeIfRefused bool
 	// DryRun means that the Verifier only returns the lockout guard's decision. Nothing is sent or stored.
 	DryRun bool
-	// LastStorageWriteAt is when the caller last wrote to storage, or zero. A recent write proves that this Vault node is still active.
-	LastStorageWriteAt time.Time
 	// BeforeSend, if not nil, is called after the login is recorded in the ledger. An error cancels the login. A rotation uses the hook to
 	// read from storage whether another process has taken over. Because each process writes before it reads, at least one of the two
 	// notices the other.

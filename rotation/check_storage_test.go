@@ -34,6 +34,52 @@ func TestNoRequestWithoutPriorWrite(t *testing.T) {
 	})
 }
 
+// A check stores its charge, the login's outcome and its record. It starts with a fourth write only if the mount has made none lately.
+func TestCheckSkipsFirstWriteAfterRecentWrite(t *testing.T) {
+	t.Parallel()
+	type test struct {
+		age    time.Duration
+		writes int32
+	}
+	each(t, map[string]test{"recent": {5 * time.Second, 3}, "old": {5*time.Second + 1, 4}}, func(t *testing.T, tt test) {
+		runCheck(t, domain, func(t *testing.T, f *fixture) {
+			f.Put("policies/other", fields{"check_period": "1h"})
+			f.Advance(tt.age)
+
+			var writes atomic.Int32
+			f.storage.SetHook(func(op *mounttest.Op) error {
+				if op.IsWrite() {
+					writes.Add(1)
+				}
+				return op.Do()
+			})
+			f.Check()
+
+			if got := writes.Load(); got != tt.writes {
+				t.Errorf("got %d writes, want %d", got, tt.writes)
+			}
+		})
+	})
+}
+
+// A node that is deposed just after a write may look one user up. It sends no login, and nothing at all once a write has failed.
+func TestDeposedNodeStopsAtFirstFailedWrite(t *testing.T) {
+	t.Parallel()
+	runCheck(t, domain, func(t *testing.T, f *fixture) {
+		f.Put("policies/other", fields{"check_period": "1h"})
+		f.storage.SetHook(mounttest.FailPuts(""))
+
+		f.Refused(500, logical.UpdateOperation, "check/gl", nil)
+		f.AssertLogins(0)
+
+		f.pod.ResetLogs()
+		f.Refused(500, logical.UpdateOperation, "check/gl", nil)
+		if requests := f.pod.Requests(); len(requests) != 0 {
+			t.Errorf("the second check sent %v, want nothing", requests)
+		}
+	})
+}
+
 // A rotation stores its progress just before the login that verifies the new password. If that write is at most five seconds old, it
 // proves that the node is active, and the lookup needs no write of its own.
 func TestRecentWriteProvesNodeIsActive(t *testing.T) {

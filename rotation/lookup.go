@@ -11,12 +11,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-const (
-	// lookupTimeout limits a lookup, so that a hanging directory leaves time for the login.
-	lookupTimeout = 8 * time.Second
-	// activeNodeWindow is how long this Vault node is assumed to stay active after a storage write. A failover takes at least as long.
-	activeNodeWindow = 5 * time.Second
-)
+// lookupTimeout limits a lookup, so that a hanging directory leaves time for the login.
+const lookupTimeout = 8 * time.Second
 
 // A LookupFunc queries a directory about the attempt's user, and reports whether it answered.
 type LookupFunc func(ctx context.Context) (TimedStatus, bool)
@@ -55,9 +51,9 @@ func (v *Verifier) Observe(ctx context.Context, user account.ID, a Attempt) erro
 }
 
 // lookUpBeforeLogin queries the directory before a login, and returns the updated ledger without storing it. Only the active Vault node may send
-// the query. So unless the caller has just written to storage, lookUpBeforeLogin starts with a write, which fails on other nodes.
+// the query. So unless the mount has just written to storage, lookUpBeforeLogin starts with a write, which fails on other nodes.
 func (v *Verifier) lookUpBeforeLogin(ctx context.Context, user account.ID, a Attempt, stored lockout.Ledger) (ledger lockout.Ledger, answered bool, err error) {
-	if clock.Now().Sub(a.LastStorageWriteAt) > activeNodeWindow {
+	if !v.store.RecentWriteProvesActive() {
 		if err := v.store.StoreLedger(ctx, user, stored); err != nil {
 			return stored, false, fmt.Errorf("note on the login ledger that the directory is asked: %w", err)
 		}

@@ -194,7 +194,6 @@ func (r *Rotator) sendOnce(ctx context.Context, cred account.Credential, status 
 	if err != nil {
 		return Outcome{}, err
 	}
-	sentAt := clock.Now()
 
 	// Give proxies time to see the phase before their password ends.
 	isFirstRequest := sent.Progress.SetRequestCount == 1
@@ -213,7 +212,7 @@ func (r *Rotator) sendOnce(ctx context.Context, cred account.Credential, status 
 	outcome := Outcome{Detail: account.AnswerText(setting.Answer), Throttled: setting.Answer.Throttled()}
 	switch setting.Result {
 	case oracle.SetAccepted:
-		return r.verifyAfterPasswordSet(ctx, sent, sentAt)
+		return r.verifyAfterPasswordSet(ctx, sent)
 	case oracle.SetUnknown:
 		return r.recordLostAnswer(ctx, sent, setting, outcome.Detail)
 	case oracle.SetInvalid:

@@ -11,9 +11,8 @@ import (
 )
 
 // verifyAfterPasswordSet logs in with the new password after Oracle has confirmed the change, at once or after a wait.
-func (r *Rotator) verifyAfterPasswordSet(ctx context.Context, cred account.Credential, sentAt time.Time) (Outcome, error) {
+func (r *Rotator) verifyAfterPasswordSet(ctx context.Context, cred account.Credential) (Outcome, error) {
 	test := newPasswordLoginParams(cred, clock.Now())
-	test.phaseSentStoredAt = sentAt
 
 	// Log in at once if a pair's other account is being served, or if a refusal would be retried after the wait anyway.
 	if cred.Standby != nil || test.retryOnceIfRefused {

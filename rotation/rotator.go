@@ -161,7 +161,6 @@ type rotationLoginParams struct {
 	password           secret.Value
 	by                 lockout.Initiator
 	subject            lockout.Subject // the stored credential against which a refusal is recorded, or zero for none
-	phaseSentStoredAt  time.Time       // when PhaseSent was written to storage, or zero; see Attempt.LastStorageWriteAt
 	retryOnceIfRefused bool            // if Oracle refuses the login, retry once after account.PropagationDelay
 }
 
@@ -177,16 +176,15 @@ func (r *Rotator) verify(ctx context.Context, cred account.Credential, test rota
 	}
 
 	a := Attempt{
-		Subject:            test.subject,
-		IntegrationID:      cred.OwnerID,
-		CredentialVersion:  cred.Integration.CredentialVersion,
-		Endpoint:           cred.Endpoint,
-		Kind:               test.kind,
-		Fingerprint:        fingerprint,
-		Policy:             cred.Policy,
-		DirectoryID:        cred.LookupDirectoryID(),
-		LastStorageWriteAt: test.phaseSentStoredAt, // a recent write to storage proves that this node is still active
-		BeforeSend:         func(ctx context.Context) error { return r.checkCredentialUnchanged(ctx, cred) },
+		Subject:           test.subject,
+		IntegrationID:     cred.OwnerID,
+		CredentialVersion: cred.Integration.CredentialVersion,
+		Endpoint:          cred.Endpoint,
+		Kind:              test.kind,
+		Fingerprint:       fingerprint,
+		Policy:            cred.Policy,
+		DirectoryID:       cred.LookupDirectoryID(),
+		BeforeSend:        func(ctx context.Context) error { return r.checkCredentialUnchanged(ctx, cred) },
 		Login: func(ctx context.Context) oracle.SurveyResult {
 			return r.login(ctx, cred, oracle.Login{Username: test.passwords.Username, Password: test.password})
 		},

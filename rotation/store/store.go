@@ -25,6 +25,7 @@ type Vault interface {
 type Store struct {
 	vault        Vault
 	disk         jsonStorage
+	lastWrite    *lastWriteTracker
 	cache        *Cache
 	creds        *credsCache
 	fingerprints fingerprinter
@@ -46,10 +47,12 @@ type Store struct {
 // New returns a Store that calls onChange for each entry whose schedule may have changed. It does not read storage yet.
 func New(vault Vault, storage logical.Storage, onChange func(Reference)) *Store {
 	creds := &credsCache{writeFailed: make(chan struct{}, 1)}
-	d := jsonStorage{storage, creds, &unreadableKeys{}}
+	lastWrite := &lastWriteTracker{Storage: storage}
+	d := jsonStorage{lastWrite, creds, &unreadableKeys{}}
 	s := &Store{
 		vault:        vault,
 		disk:         d,
+		lastWrite:    lastWrite,
 		creds:        creds,
 		onChange:     onChange,
 		writeFailed:  make(chan struct{}, 1),
