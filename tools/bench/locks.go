@@ -43,6 +43,7 @@ func (b *bench) measureLocks(ctx context.Context) error {
 		}
 		b.set(fmt.Sprint("loadInSecond", size), load.InSecond)
 		b.set(fmt.Sprint("loadInMinute", size), load.InMinute)
+		b.set(fmt.Sprint("writesPerCheck", size), load.WritesPerCheck)
 	}
 	return nil
 }

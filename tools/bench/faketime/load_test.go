@@ -14,31 +14,62 @@ import (
 
 func unobserved(client *oracle.Client) rotation.Oracle { return client }
 
-// TestLoad finds the domain's busiest second and minute in two hours of rounds and checks.
-func TestLoad(t *testing.T) {
-	// These are the limits of a domain of the type Free, and the number of integrations that must stay within them.
-	const freeInSecond, freeInMinute, freeSize = 20, 150, 500
+// TestLoad finds the domain's busiest second and minute, and the writes for each check, in two hours of rounds and checks.
+func TestLoad(t *testing.T) { save(t, checkLoad(t, false)) }
 
+// TestLoadWithUnreadablePolicy applies the limits of TestLoad to a domain that denies its password policy to the directory's client.
+func TestLoadWithUnreadablePolicy(t *testing.T) { checkLoad(t, true) }
+
+// loadLimit returns the highest load that a mount of this size may cause.
+func loadLimit(size int) Load {
+	switch {
+	case size <= 100: // a read of the policy in every check makes 36 requests in a minute, and a fourth write in every check makes 4
+		return Load{InSecond: 20, InMinute: 28, WritesPerCheck: 3.8}
+	case size <= 1000: // a domain of the type Free
+		return Load{InSecond: 20, InMinute: 150, WritesPerCheck: 3.8}
+	}
+	return Load{InSecond: 50, InMinute: 1500, WritesPerCheck: 3.05} // a domain of the type Oracle Apps
+}
+
+// checkLoad measures the load of a mount with default settings, and compares it with loadLimit.
+func checkLoad(t *testing.T, policyUnreadable bool) (load Load) {
+	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		m := newMount(t, unobserved)
+		switches := m.pod.Switches()
+		switches.DomainPolicyUnreadable = policyUnreadable
+		must(t, m.pod.SetSwitches(switches))
 		m.fill()
+
 		m.takeAsked()
+		m.takeTraffic()
 		time.Sleep(2 * time.Hour)
-
 		asked := m.takeAsked()
-		load := Load{InSecond: Peak(asked, time.Second), InMinute: Peak(asked, time.Minute)}
-		if *size <= freeSize && (load.InSecond > freeInSecond || load.InMinute > freeInMinute) {
-			t.Errorf("got the peaks %+v, want them within the limits of a Free domain", load)
+		traffic := m.takeTraffic()
+
+		checks := traffic.PodRequests
+		load = Load{
+			InSecond:       Peak(asked, time.Second),
+			InMinute:       Peak(asked, time.Minute),
+			WritesPerCheck: float64(traffic.OtherWrites) / float64(checks),
+		}
+		policyReads := len(asked) - traffic.LookUps
+		t.Logf("%+v; %d checks, %d requests for users and %d for the policy", load, checks, traffic.LookUps, policyReads)
+
+		limit := loadLimit(*size)
+		if load.InSecond > limit.InSecond || load.InMinute > limit.InMinute || load.WritesPerCheck > limit.WritesPerCheck {
+			t.Errorf("got the load %+v, want at most %+v", load, limit)
+		}
+		if least := 7 * *size; checks < least {
+			t.Errorf("got %d checks in two hours, want at least %d", checks, least)
 		}
 
-		// A small mount stays within the limits however it asks, so its requests are also compared with its share of them.
-		least := 2 * 4 * *size
-		most := 120 * freeInMinute * *size / freeSize
-		if len(asked) < least || len(asked) > most {
-			t.Errorf("%d requests in two hours, want %d to %d", len(asked), least, most)
+		// Each check looks its user up. The rounds add a search for every 25 users each minute, and a request for each hourly login.
+		if extra := traffic.LookUps - checks - 120**size/25; extra < -*size/25 || extra > 2+*size/25 {
+			t.Errorf("got %d requests for users beyond those of the checks and rounds, want about 0", extra)
 		}
-		save(t, load)
 	})
+	return load
 }
 
 // TestShortOutage lets the domain fail for 90 seconds at several points of the period. No check is due, so only rounds meet the outage.

@@ -29,9 +29,10 @@ type Traffic struct {
 	ServiceWrites   int // those of OtherWrites that store the health of the directory or the signer
 }
 
-// Load is the result of TestLoad: the most administrative requests that the domain got.
+// Load is the result of TestLoad: what rounds and default checks cost.
 type Load struct {
-	InSecond, InMinute float64
+	InSecond, InMinute float64 // the most administrative requests that the domain got
+	WritesPerCheck     float64 // to storage, on average
 }
 
 // DailyWrites is the result of TestDailyWrites: the writes to storage in a day, by what the integrations use.
