@@ -13,8 +13,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// maxConcurrentScrapes limits memory use, because each scrape of /metrics holds all its series in memory. The memory limit in the Helm
-// chart allows for this many.
+// maxConcurrentScrapes limits memory use, because each stalled scrape of /metrics can hold its own copy of all series. The memory limit in
+// the Helm chart allows for this many.
 const maxConcurrentScrapes = 4
 
 const metricsPath = "/metrics"
@@ -39,7 +39,7 @@ func New(agent Agent, page http.Handler, gatherer prometheus.Gatherer, log hclog
 		mux.Handle("GET "+pattern, page)
 	}
 
-	mux.Handle("GET "+metricsPath, promhttp.HandlerFor(gatherer, promhttp.HandlerOpts{
+	mux.Handle("GET "+metricsPath, promhttp.HandlerForTransactional(&sharedGatherer{source: gatherer}, promhttp.HandlerOpts{
 		ErrorLog: log.StandardLogger(&hclog.StandardLoggerOptions{ForceLevel: hclog.Error}),
 		// One bad series must not hide all the others.
 		ErrorHandling:       promhttp.ContinueOnError,
