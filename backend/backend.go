@@ -69,8 +69,6 @@ type Version struct {
 // backend handles Vault's requests for one mount.
 type backend struct {
 	*framework.Backend
-	// anyNodeBackend serves the same paths, but skips the SDK's call that asks Vault whether this node is a standby.
-	anyNodeBackend *framework.Backend
 
 	engine  *rotation.Engine
 	writer  *rotation.Writer
@@ -119,8 +117,6 @@ func newBackend(options Options, storage logical.Storage) *backend {
 		path.DisplayAttrs = &framework.DisplayAttributes{OperationPrefix: operationPrefix}
 		path.HelpDescription += durationHelp(path.Fields)
 	}
-	b.anyNodeBackend = &framework.Backend{Paths: b.Paths}
-	b.anyNodeBackend.Route("") // the first Route call rewrites the shared path patterns, so make it before requests run concurrently
 
 	b.InitializeFunc = b.engine.Start
 	b.Clean = b.engine.Stop

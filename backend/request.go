@@ -104,7 +104,7 @@ func (b *backend) serve(ctx context.Context, req *logical.Request, path *framewo
 		return nil, err
 	}
 
-	answer, err := b.selectFrameworkBackend(path, req.Operation).HandleRequest(ctx, withoutData(req))
+	answer, err := b.runOperation(ctx, withoutData(req), path)
 	switch {
 	case !isWrite(req.Operation):
 		return answer, err
@@ -148,16 +148,15 @@ func needsCache(req *logical.Request) bool {
 	return true
 }
 
-// selectFrameworkBackend returns the framework.Backend that runs an operation. b.Backend asks Vault before each operation whether this node is a
-// standby, which costs a quarter of a read's time. It is therefore used only for operations that a standby must forward to the active node.
-// All other operations use b.anyNodeBackend, which skips that call.
-func (b *backend) selectFrameworkBackend(path *framework.Path, operation logical.Operation) *framework.Backend {
-	if handler, found := path.Operations[operation]; found {
+// runOperation runs the request's operation. The SDK's framework asks Vault before each operation whether this node is a standby, which
+// costs a quarter of a read's time. An operation that any node may run is therefore called directly.
+func (b *backend) runOperation(ctx context.Context, req *logical.Request, path *framework.Path) (*logical.Response, error) {
+	if handler, found := path.Operations[req.Operation]; found {
 		if of := handler.Properties(); !of.ForwardPerformanceStandby && !of.ForwardPerformanceSecondary {
-			return b.anyNodeBackend
+			return handler.Handler()(ctx, req, nil)
 		}
 	}
-	return b.Backend
+	return b.Backend.HandleRequest(ctx, req)
 }
 
 // withNullStringsAsNil replaces the string "null" with nil, because "vault patch field=null" sends a string.
@@ -269,17 +268,23 @@ type request struct {
 	fields fields
 }
 
+// nounAndName returns the first two segments of a path. Every path that has a name begins with NOUN/NAME.
+func nounAndName(path string) (noun, name string) {
+	noun, rest, _ := strings.Cut(path, "/")
+	name, _, _ = strings.Cut(rest, "/")
+	return noun, name
+}
+
 // operation handles one kind of request to one path.
 type operation func(ctx context.Context, req request) (*logical.Response, error)
 
 // handle adapts an operation to a framework callback.
 func handle(do operation) framework.OperationFunc {
-	return func(ctx context.Context, req *logical.Request, d *framework.FieldData) (*logical.Response, error) {
+	return func(ctx context.Context, req *logical.Request, _ *framework.FieldData) (*logical.Response, error) {
 		r, _ := ctx.Value(requestKey{}).(request)
 		r.Request = req
-		if _, named := d.Schema["name"]; named {
-			r.name, _ = d.Get("name").(string)
-		}
+		_, r.name = nounAndName(req.Path)
+
 		answer, err := do(ctx, r)
 		if err != nil {
 			return nil, withQuotedSecretAdvice(withEncodingHint(err, r.fields), r.fields)

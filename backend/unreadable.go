@@ -1,7 +1,6 @@
 package backend
 
 import (
-	"strings"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/logical"
@@ -19,8 +18,7 @@ func (b *backend) checkReadable(req *logical.Request) error {
 		return nil
 	}
 
-	noun, rest, _ := strings.Cut(req.Path, "/")
-	name, _, _ := strings.Cut(rest, "/")
+	noun, name := nounAndName(req.Path)
 	switch noun {
 	case nounIntegrations, nounHistory, nounReconcile:
 		return b.cache.CheckReadable(store.IntegrationRef(name))
