@@ -4,25 +4,35 @@ package main
 import (
 	"context"
 	"fmt"
-	"os"
 	"runtime/debug"
 	"strings"
 
+	"github.com/hashicorp/go-hclog"
+	goplugin "github.com/hashicorp/go-plugin"
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
 	"github.com/hashicorp/vault/sdk/plugin"
+	"google.golang.org/grpc"
 )
 
 func main() {
 	debug.SetGCPercent(400) // the engine uses this value while its heap is small
-	if err := plugin.ServeMultiplex(&plugin.ServeOpts{BackendFactoryFunc: factory}); err != nil {
-		fmt.Fprintln(os.Stderr, "empty:", err)
-		os.Exit(1)
-	}
+
+	log := hclog.New(&hclog.LoggerOptions{Level: hclog.Trace, JSONFormat: true})
+	goplugin.Serve(&goplugin.ServeConfig{
+		HandshakeConfig: plugin.HandshakeConfig,
+		VersionedPlugins: map[int]goplugin.PluginSet{
+			5: {"backend": &plugin.GRPCBackendPlugin{Factory: factory, MultiplexingSupport: true, Logger: log}},
+		},
+		GRPCServer: func(options []grpc.ServerOption) *grpc.Server {
+			return grpc.NewServer(append(options, grpc.NumStreamWorkers(16))...) // as many as the engine has
+		},
+		Logger: log,
+	})
 }
 
-// backend takes the same shortcut as the engine: it handles requests in a framework.Backend that has no connection to Vault, so
-// that the SDK does not ask Vault for the replication state before each read.
+// backend, like the engine, keeps the SDK from asking Vault for the replication state before each read. It handles requests in a
+// framework.Backend that has no connection to Vault.
 type backend struct {
 	*framework.Backend
 	local *framework.Backend
@@ -62,15 +72,17 @@ func path(pattern string, read framework.OperationFunc) *framework.Path {
 // creds returns a response with the fields and size of the engine's creds/.
 func creds(context.Context, *logical.Request, *framework.FieldData) (*logical.Response, error) {
 	return &logical.Response{Data: map[string]any{
-		"server_url":          "https://pod-00.fa.us2.oraclecloud.com",
-		"rest_api_url":        "https://pod-00.fa.us2.oraclecloud.com/fscmRestApi/resources/latest/",
+		"server_url":          "https://127.0.0.1:40000",
+		"rest_api_url":        "https://127.0.0.1:40000/fscmRestApi/resources/latest/",
 		"username":            "API_USER_000000",
-		"password":            "Constant-Horse-9-Staple",
+		"password":            "Bench-Horse-9-000000",
 		"timeout":             30,
 		"retry_attempts":      3,
 		"modules":             []string{"GL"},
 		"credential_version":  1,
 		"last_vault_rotation": "2026-01-02T03:04:05Z",
+		"ttl":                 60,
+		"rotation_period":     7776000,
 	}}, nil
 }
 
