@@ -43,6 +43,7 @@ func withFaultyMount(t *testing.T, body func(faultyMount)) {
 		m.Advance(time.Hour)
 
 		m.storage = m.WrapStorage(nil)
+		m.Advance(0) // the look-ups after that restart would otherwise overwrite a damaged ledger
 		body(m)
 	})
 }
