@@ -130,7 +130,7 @@ func NewDirectoryMount(t *testing.T, switches oraclesim.Switches, directory stri
 func (m *Mount) AddDirectories(directory string) *Mount {
 	m.T.Helper()
 	m.Put("directories/domain", m.DomainFields(nil))
-	m.Put("directories/fusion", m.FusionFields(nil))
+	m.Put("directories/fusion", m.FusionFields(map[string]any{"password_set_time": time.Now().Format(time.RFC3339)}))
 	if directory != "" {
 		m.Write(map[string]any{"directory": directory})
 	}
