@@ -11,6 +11,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/internal/input"
 )
 
 // SettableFields returns the fields that Set accepts. Secrets are excluded because command lines are visible to other users.
@@ -42,6 +43,8 @@ func ParseAssignments(args []string) (names []string, fields engine.Fields, err 
 			return nil, nil, errors.New("set does not change client secrets: store one with vault patch MOUNT/integrations/NAME client_secret=@FILE")
 		case field == "server_url" || field == "ca_cert":
 			return nil, nil, errors.New("set does not change the address or CA of a pod: use move")
+		case !slices.Contains(SettableFields(), field) && input.HarmlessName(field):
+			return nil, nil, fmt.Errorf("the field %s cannot be set: use %s", field, strings.Join(SettableFields(), ", "))
 		case !slices.Contains(SettableFields(), field):
 			return nil, nil, fmt.Errorf("field number %d cannot be set: use %s", len(fields)+1, strings.Join(SettableFields(), ", "))
 		case text == "null":
