@@ -36,7 +36,6 @@ type Directory struct {
 	RotatingSince            time.Time
 	RotationError            RotationFailure // why the last rotation of that password failed
 	RotationErrorDetail      string
-	NextRotation             time.Time   // zero if none is scheduled
 	ExpiryUnknown            bool        // the password was stored without its date, so it can expire before PasswordExpiry
 	PasswordExpiry           ExpiryTimes // when the password of UserOrClientID expires; set only for a fusion directory
 	SecretExpiry             ExpiryTimes // when an identity domain's client secret reaches client_secret_max_age

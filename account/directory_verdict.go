@@ -50,6 +50,12 @@ func (r DirectoryReason) Severity() Severity {
 	return SeverityWarning
 }
 
+// DirectoryExpiryTimes returns when a directory's own password expires, and when the directory and its integrations start to warn of that.
+// The snapshot must be that of the directory's own account.
+func (s Snapshot) DirectoryExpiryTimes(now time.Time) ExpiryTimes {
+	return s.Policy.ExpiryTimes(s.Integration.PasswordSetAt).WithRotationAt(s.NextRotation(now), s.Integration.Rotation.Error != NoFailure)
+}
+
 // Reason returns the directory's most important problem, given the state that DirectoryHealth.ShownState returns.
 func (d Directory) Reason(state DirectoryState, now time.Time) DirectoryReason {
 	switch {
@@ -65,7 +71,7 @@ func (d Directory) Reason(state DirectoryState, now time.Time) DirectoryReason {
 		return DirectoryReasonUnreachable
 	case d.RotationError != NoFailure && d.RotationError != StoppedByPerson: // an operator's stop needs no alert
 		return DirectoryReasonRotationFailed
-	case d.PasswordExpiry.InWarningPeriod(now) && !RotatesInTime(d.NextRotation, d.PasswordExpiry.Expiry, d.RotationError != NoFailure, now):
+	case d.PasswordExpiry.InWarningPeriod(now):
 		return DirectoryReasonExpiring
 	case d.SecretExpiry.InWarningPeriod(now):
 		return DirectoryReasonSecretOld

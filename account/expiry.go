@@ -87,6 +87,14 @@ func (p Policy) ExpiryTimes(set time.Time) ExpiryTimes {
 	return ExpiryTimes{set.Add(p.PasswordMaxAge), set.Add(p.PasswordMaxAge - p.ExpiryWarning)}
 }
 
+// WithRotationAt returns t with the warning deferred until the rotation scheduled for next is overdue, if that would prevent the expiry.
+func (t ExpiryTimes) WithRotationAt(next time.Time, lastFailed bool) ExpiryTimes {
+	if RotatesInTime(next, t.Expiry, lastFailed, next) {
+		t.WarnFrom = clock.Later(t.WarnFrom, next.Add(OverdueDelay+time.Second))
+	}
+	return t
+}
+
 // Expired reports whether the password has reached its maximum age.
 func (t ExpiryTimes) Expired(now time.Time) bool { return reached(t.Expiry, now) }
 

@@ -243,7 +243,8 @@ func reconcileError(result rotation.ReconcileResult, err error, owner account.Pa
 			"for the next step, run `vault read MOUNT/%s`, or set a password by hand in Oracle and send it with action=adopt", owner.StatusPath())
 	case result.Decision.Denial != lockout.Allowed && result.CanUseWriteInstead:
 		// The login to test a new password was denied. The advice can offer a write with verify_connection=false, which needs no login.
-		return usererror.LoginDenied(result.Decision.Denial, "nothing changed and no login was sent: %s", wording.AdoptionDenialText(owner, result.Decision, o.Side))
+		return usererror.LoginDenied(result.Decision.Denial, "nothing changed and no login was sent: %s",
+			wording.AdoptionDenialText(owner, result.Decision, o.Side))
 	case result.Decision.Denial != lockout.Allowed:
 		return usererror.LoginDenied(result.Decision.Denial, "nothing changed and no login was sent: %s", wording.DenialTextFor(owner, result.Decision, o.Side))
 	}

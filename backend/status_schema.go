@@ -84,14 +84,21 @@ func statusSchema() map[string]*framework.FieldSchema {
 				"username, password_max_age, password_set_time, password_set_source and password_held_since. " +
 				"Where they apply: directory_limit, withdrawn_set_time, password_unverified, password_retired and is_client_secret.",
 		},
+	}
+	maps.Copy(content, rotationSchema())
+	maps.Copy(content, accessSchema())
+	maps.Copy(content, responseOnlySchema())
+	return content
+}
+
+// responseOnlySchema returns the fields of a status that describe the response, and not the integration.
+func responseOnlySchema() map[string]*framework.FieldSchema {
+	return map[string]*framework.FieldSchema{
 		"api_level": {Type: framework.TypeInt, Description: apiLevelHelp},
 		"no_result": boolField("Only in the response to a requested check: true if it left a password or the token unverified. A warning says why."),
 		"denial": textField("Only in the response to a check, release or rotation whose login the lockout guard has denied: " +
 			"the code of the denial, such as held, operator_budget or refused_in_a_row."),
 	}
-	maps.Copy(content, rotationSchema())
-	maps.Copy(content, accessSchema())
-	return content
 }
 
 // rotationSchema returns the fields of a status that describe rotations.

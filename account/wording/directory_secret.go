@@ -37,9 +37,9 @@ func directoryExpiring(mount shell.Mount, name string, expiry, now time.Time) di
 // DirectoryRotationErrorText returns a clause that says why the last rotation of the directory's own password failed, and what to do about it.
 func DirectoryRotationErrorText(d account.Directory) string {
 	// The clauses are written for an integration, so build a stand-in with the directory's name and the detail of the failure.
-	return rotationFailureClause(d.RotationError, account.Integration{
+	return RotationErrorText(account.Integration{
 		Directory: d.Name,
-		Rotation:  account.RotationStatus{Detail: d.RotationErrorDetail},
+		Rotation:  account.RotationStatus{Error: d.RotationError, Detail: d.RotationErrorDetail},
 	})
 }
 

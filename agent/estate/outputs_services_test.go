@@ -89,6 +89,9 @@ var directoryStories = map[string]serviceStory{
 	"failed rotation": {"rotation_failed", warning, "rotation_failed", func(m *mounttest.Mount) {
 		addFusion(m, nil)
 		rotateDirectory(m, oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: http.StatusBadRequest})
+		if message, _ := m.Read("directories/d")["message"].(string); !strings.Contains(message, "400") {
+			m.T.Errorf("the message is %q, want Oracle's answer in it", message)
+		}
 	}},
 	"unresolved rotation": {"rotation_unresolved", critical, "unresolved", func(m *mounttest.Mount) {
 		addFusion(m, nil)
@@ -104,7 +107,13 @@ var directoryStories = map[string]serviceStory{
 	}},
 	"expiring before its scheduled rotation": {"logged_in", ok, "ok", func(m *mounttest.Mount) {
 		m.Put("policies/own", fields{"rotate_before_expiry": "5d"})
-		m.Put("directories/d", m.FusionFields(fields{"password_set_time": daysAgo(80), "policy": "own"}))
+		addFusion(m, fields{"password_set_time": daysAgo(80), "policy": "own"})
+	}},
+	"expiring after its overdue rotation": {"password_expiring", warning, "expiring", func(m *mounttest.Mount) {
+		m.Put("policies/own", fields{"rotate_before_expiry": "5d"})
+		m.Put("config", fields{"disable_automated_sweep": true})
+		addFusion(m, fields{"password_set_time": daysAgo(80), "policy": "own"})
+		m.Advance(6 * account.Day)
 	}},
 	"undated": {"expiry_unknown", warning, "expiry_unknown", func(m *mounttest.Mount) {
 		m.Put("directories/d", m.FusionFields(nil))
@@ -117,7 +126,9 @@ var directoryStories = map[string]serviceStory{
 }
 
 // addSigner creates a signer that works, and whose certificate lasts for 40 days.
-func addSigner(m *mounttest.Mount) { m.AddSigner(fields{"certificate_ttl": "40d", "renew_before": "20d"}) }
+func addSigner(m *mounttest.Mount) {
+	m.AddSigner(fields{"certificate_ttl": "40d", "renew_before": "20d"})
+}
 
 // useTokens gives gl the signer, and reads a token as an application would.
 func useTokens(m *mounttest.Mount) {
@@ -272,15 +283,17 @@ func TestExpiringDirectoryHidesNoExcludedIntegration(t *testing.T) {
 			o := outputsAt(m.T, reportedMount(m), time.Now())
 			return map[string]bool{
 				"mail":   slices.ContainsFunc(o.messages, func(m receiver.Message) bool { return m.Name == "gl" }),
-				"metric": !matches(o.metrics, `credential_directory_expiring\{`),
+				"table":  matches(o.table, `does not query the directory`),
+				"metric": !matches(o.metrics, `credential_directory_expiring\{.*name="gl"`),
 				"page":   matches(o.index, `does not query the directory`),
 			}
 		}
 
 		addFusion(m, fields{"password_set_time": daysAgo(80)})
+		m.Put("integrations/ap", m.Fields(fields{"username": mounttest.StandbyUser, "password": mounttest.StandbyPassword, "directory": "d"}))
 		agree(m.T, "tells of gl while only the directory expires", false, isTold())
 
-		m.Patch("directories/d", fields{"allowed_usernames": "OTHER", "force": true})
+		m.Patch("directories/d", fields{"allowed_usernames": mounttest.StandbyUser, "force": true})
 		agree(m.T, "tells of gl after its exclusion", true, isTold())
 	})
 }

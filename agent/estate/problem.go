@@ -24,8 +24,9 @@ func GroupProblemsByCause(statuses []Status) []Problem {
 
 func groupIntoProblems(statuses []Status, causes CausesByIntegration) []Problem {
 	type problemKey struct {
-		kind  ProblemKey
-		cause string // the name of the first integration of the Cause, or "" without one
+		kind              ProblemKey
+		cause             string // the name of the first integration of the Cause, or "" without one
+		directoryExpiring bool   // the directory has the repair, so these differ from others with configuration_trouble
 	}
 
 	var problems []Problem
@@ -35,7 +36,7 @@ func groupIntoProblems(statuses []Status, causes CausesByIntegration) []Problem 
 			break // the rest are ok too
 		}
 
-		key := problemKey{kind: s.Symptom().ProblemKey}
+		key := problemKey{kind: s.Symptom().ProblemKey, directoryExpiring: s.DirectoryExpiring}
 		if cause := causes.Of(s.Mount, s.Name); cause != nil {
 			key.cause = cause[0].IntegrationName
 		}

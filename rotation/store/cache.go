@@ -150,6 +150,9 @@ func (c *Cache) snapshotOf(name string, k CachedIntegration) account.Snapshot {
 	if directory.Kind == oracle.FusionDirectory {
 		policy := c.directoryPolicyLocked(directory)
 		snapshot.DirectoryPasswordExpiry = policy.ExpiryTimes(directory.PasswordSetTime)
+		if now := clock.Now(); snapshot.DirectoryPasswordExpiry.InWarningPeriod(now) { // only then does the directory's schedule matter
+			snapshot.DirectoryPasswordExpiry = c.directorySnapshotLocked(k.Entry.Directory, directory).DirectoryExpiryTimes(now)
+		}
 		snapshot.DirectoryModifiedAt = clock.Later(directory.Modified, policy.Modified)
 	}
 	if snapshot.Token != nil {

@@ -293,10 +293,9 @@ func (c *Cache) DirectoryStatus(mount, name string, k CachedDirectory, now time.
 	if ownUser.Frozen() {
 		d.FrozenByPolicy = k.Entry.Policy
 	}
-	d.NextRotation = ownUser.NextRotation(now)
 	d.ExpiryUnknown = ownUser.ExpiryUnknown(now)
 	d.HoldsGeneratedPassword = k.Entry.HoldsGeneratedPassword()
-	d.PasswordExpiry = policy.ExpiryTimes(k.Entry.PasswordSetTime)
+	d.PasswordExpiry = ownUser.DirectoryExpiryTimes(now)
 	d.SecretExpiry = policy.ClientSecretExpiry(k.Entry.SecretAge.SetTime())
 	expired := !d.PasswordExpiry.Expiry.IsZero() && !now.Before(d.PasswordExpiry.Expiry)
 	d.PasswordsMayHaveEnded = account.NearPasswordLoginsEnd(end, expired, now) || len(c.integrationsWithLoginsEnded(d.URL)) > 0
@@ -326,11 +325,16 @@ func (c *Cache) directoryPolicyLocked(entry DirectoryEntry) account.Policy {
 // DirectorySnapshot returns a snapshot that presents a directory's own account as an integration. The code that schedules rotations and
 // suspends logins after a refusal for integrations then works for the directory too.
 func (c *Cache) DirectorySnapshot(name string, k CachedDirectory) account.Snapshot {
-	entry := k.Entry
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	return c.directorySnapshotLocked(name, k.Entry)
+}
+
+func (c *Cache) directorySnapshotLocked(name string, entry DirectoryEntry) account.Snapshot {
 	state := entry.Rotation.state(entry.Passwords())
 	if entry.Kind == oracle.FusionDirectory {
 		state.Method = account.MethodSelf
-		state.UserSharedWithDirectory = c.anyAccountShared(entry.Account())
+		state.UserSharedWithDirectory = c.anyAccountSharedLocked([]account.ID{entry.Account()})
 	}
 
 	return account.Snapshot{
@@ -347,9 +351,9 @@ func (c *Cache) DirectorySnapshot(name string, k CachedDirectory) account.Snapsh
 			CredentialStoredAt: entry.PasswordSetTime,
 			Undated:            entry.Passwords().undated(),
 		},
-		Policy:      c.DirectoryPolicy(entry),
-		Ledger:      c.LedgerOf(entry.Account()),
-		HostAllowed: oracle.HostAllowed(c.Config().AllowedHosts, entry.URL),
+		Policy:      c.directoryPolicyLocked(entry),
+		Ledger:      c.ledgerLocked(entry.Account()),
+		HostAllowed: oracle.HostAllowed(c.config.AllowedHosts, entry.URL),
 	}
 }
 

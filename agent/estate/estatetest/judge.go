@@ -60,9 +60,10 @@ func DirectoryOfEachReason() (all []estate.Directory) {
 // directoryOf returns the engine's view of a directory with the default policy.
 func directoryOf(d estate.Directory) account.Directory {
 	failure, _ := estate.ParseRotationError(d.RotationError)
-	directory := account.Directory{Phase: d.RotationPhase, RotationError: failure, NextRotation: *cmp.Or(d.NextRotation, &time.Time{})}
+	directory := account.Directory{Phase: d.RotationPhase, RotationError: failure}
 	if d.Expiry != nil {
-		directory.PasswordExpiry = account.ExpiryTimes{Expiry: *d.Expiry, WarnFrom: d.Expiry.Add(-account.DefaultPolicy().ExpiryWarning)}
+		directory.PasswordExpiry = account.ExpiryTimes{Expiry: *d.Expiry, WarnFrom: d.Expiry.Add(-account.DefaultPolicy().ExpiryWarning)}.
+			WithRotationAt(*cmp.Or(d.NextRotation, &time.Time{}), failure != account.NoFailure)
 	}
 	return directory
 }
