@@ -26,13 +26,12 @@ func statusSchema() map[string]*framework.FieldSchema {
 		"days_until_expiry":    int64Field("Whole days until password_expiry_time, rounded down."),
 		"password_expiry_unknown": boolField("True if the password has had no date for a day, so that it can expire on any day until " +
 			"password_expiry_time. Absent otherwise."),
-		"directory_password_expiring": boolField("True if the reason is configuration_trouble only because the directory's own password " +
-			"expires soon. Absent otherwise."),
-		"last_check_time":      timeField("Time of the last check."),
-		"last_success_time":    timeField("Time of the last successful login."),
-		"next_check_time":      timeField("Time of the next check. Absent while the engine waits for a person."),
-		"consecutive_failures": int64Field("Checks in a row that got no usable response from Oracle. A rejected login resets it to 0."),
-		"modules":              mapField("For each selected module: result, http_status and probe."),
+		"directory_password_expiring": boolField("True if the directory's expiring password is the only cause of configuration_trouble."),
+		"last_check_time":             timeField("Time of the last check."),
+		"last_success_time":           timeField("Time of the last successful login."),
+		"next_check_time":             timeField("Time of the next check. Absent while the engine waits for a person."),
+		"consecutive_failures":        int64Field("Checks in a row that got no usable response from Oracle. A rejected login resets it to 0."),
+		"modules":                     mapField("For each selected module: result, http_status and probe."),
 		"excess_modules": {
 			Type:        framework.TypeStringSlice,
 			Description: "Modules that the user can read although they are not selected. Only after a check with least_privilege=true.",
