@@ -75,7 +75,7 @@ func creds(context.Context, *logical.Request, *framework.FieldData) (*logical.Re
 		"server_url":          "https://127.0.0.1:40000",
 		"rest_api_url":        "https://127.0.0.1:40000/fscmRestApi/resources/latest/",
 		"username":            "API_USER_000000",
-		"password":            "Bench-Horse-9-000000",
+		"password":            "Constant-Horse-9-Pin",
 		"timeout":             30,
 		"retry_attempts":      3,
 		"modules":             []string{"GL"},
