@@ -43,8 +43,8 @@ func TestLoginAfterUnlockWaitsForDelay(t *testing.T) {
 			after := time.Now()
 
 			mounttest.AssertFields(t, what, status, map[string]any{"state": "rejected", "reason": "unlocked_waiting", "held": true})
-			if text := status["action"].(string); !strings.Contains(text, "check/gl") {
-				t.Errorf("it says %q", text)
+			if text := status["action"].(string); !strings.Contains(text, "status/gl") {
+				t.Errorf("the action is %q, want a read of the status, because a check would send no login", text)
 			}
 
 			// The hold lasts for unlock_delay. The hourly check is due sooner, and keeps its time because it can ask the directory.

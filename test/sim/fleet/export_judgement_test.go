@@ -97,7 +97,7 @@ func TestDirectorySecretIsJudgedByItsAge(t *testing.T) {
 	withDirectorySecret(t, dated, func(m *mounttest.Mount, client string) {
 		m.Advance(70 * day)
 		wantRow(m, open, open, "directories/idm", client, "compliant within_policy 80")
-		mounttest.AssertFields(t, "at 80 days", m.Read("directories/idm"), fields{"state": "ok", "reason": nil})
+		mounttest.AssertFields(t, "at 80 days", m.Read("directories/idm"), fields{"state": "ok", "reason": "logged_in"})
 
 		m.Advance(10 * day)
 		mounttest.AssertFields(t, "at 90 days", m.Read("directories/idm"), fields{"state": "ok", "reason": "client_secret_old"})
@@ -106,7 +106,7 @@ func TestDirectorySecretIsJudgedByItsAge(t *testing.T) {
 		regenerateDirectorySecret(m, client, "Second-Secret-2")
 		m.Patch("directories/idm", fields{"client_secret": "Second-Secret-2", "client_secret_set_time": ago(0)})
 		m.Advance(5 * day)
-		mounttest.AssertFields(t, "with a new secret", m.Read("directories/idm"), fields{"state": "ok", "reason": nil})
+		mounttest.AssertFields(t, "with a new secret", m.Read("directories/idm"), fields{"state": "ok", "reason": "logged_in"})
 		wantRow(m, open, open, "directories/idm", client, "not_compliant password_too_old 110")
 		wantRow(m, time.Now().Add(-day), open, "directories/idm", client, "compliant within_policy 5")
 
@@ -167,7 +167,7 @@ func TestNewDirectorySecretIgnoresDateOfEarlierOne(t *testing.T) {
 		playbook := fields{"client_secret": "Second-Secret-2", "client_secret_set_time": m.Read("directories/idm")["client_secret_set_time"]}
 		m.Advance(95 * day)
 		regenerateDirectorySecret(m, client, "Second-Secret-2")
-		want := fields{"client_secret_set_time": ago(0), "reason": nil}
+		want := fields{"client_secret_set_time": ago(0), "reason": "logged_in"}
 
 		for range 2 {
 			m.Patch("directories/idm", playbook)
