@@ -223,8 +223,8 @@ func TestAlertsAgreeWithStatus(t *testing.T) {
 	var want, input strings.Builder
 	for _, reason := range account.Reasons() {
 		signers := []account.SignerState{account.SignerOK}
-		if reason == account.ReasonSignerTrouble {
-			signers = account.SignerStates()
+		if reason == account.ReasonSignerTrouble { // the engine never gives this reason beside a signer that is ok
+			signers = []account.SignerState{account.SignerUnproven, account.SignerRefused, account.SignerUnreachable}
 		}
 		count := 2
 		if state, _ := reason.ShownAs(); state == account.StateUnreachable ||
