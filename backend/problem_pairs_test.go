@@ -216,6 +216,8 @@ func (j judge) see(kind string, with []problem) sight {
 		signer := s.Token.Signer
 		mount.Signers = []estate.Signer{{
 			Mount: "m", Name: s.Token.SignerName, URL: signer.URL, State: signer.State(), Disabled: signer.Disabled,
+			Reason:       signer.Reason(judged),
+			Severity:     signer.Severity(slices.Values([]account.Verdict{account.Judge(s, judged)}), judged),
 			RenewBefore:  int64(signer.RenewBefore.Seconds()),
 			Certificates: []estate.Certificate{{Phase: account.KeyCurrent, NotAfter: new(signer.CertificateEnds())}},
 		}}

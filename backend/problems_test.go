@@ -206,7 +206,10 @@ func vaultProblems() []problem {
 		{"breaks a rule", "rules", nil, func(s *account.Snapshot) { s.EntryValidationMessages = []string{"A rule is broken."} }},
 		{"rotation unresolved", "rotation", hasBoth, rotationIn(account.PhaseUnresolved, 0)},
 		{"rotation unverified", "rotation", hasBoth, rotationIn(account.PhaseUnverified, 0)},
-		{"rotation unconfirmed", "rotation", isSingle, rotationIn(account.PhaseSent, 0)},
+		{"rotation unconfirmed", "rotation", isSingle, func(s *account.Snapshot) {
+			rotationIn(account.PhaseSent, 0)(s)
+			s.Integration.Rotation.SendDeadline = judged // a minute later, the rotation would be unsettled
+		}},
 		{"rotation unsettled", "rotation", isSingle, rotationIn(account.PhaseSent, 1)},
 		{"rotation stopped", "rotation", hasBoth, func(s *account.Snapshot) {
 			s.Policy.RotationPeriod = 30 * account.Day
