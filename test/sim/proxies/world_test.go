@@ -189,8 +189,8 @@ func (w *world) locked(do func()) {
 }
 
 func (w *world) note(format string, values ...any) {
-	line := fmt.Sprintf("%10.3fs ", time.Since(w.began).Seconds()) + strings.TrimRight(fmt.Sprintf(format, values...), " \n")
-	w.locked(func() { w.log = append(w.log, line) })
+	text := strings.TrimRight(fmt.Sprintf(format, values...), " \n")
+	w.locked(func() { w.log = append(w.log, fmt.Sprintf("%10.3fs %s", time.Since(w.began).Seconds(), text)) })
 }
 
 func (w *world) startVault() {
