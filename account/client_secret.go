@@ -39,7 +39,7 @@ func (p Policy) ClientSecretExpiry(set time.Time) ExpiryTimes {
 
 // secretOld returns a verdict if tokens work, but the client secret is near or past the policy's limit.
 func secretOld(s Snapshot, r Record, now time.Time) (Verdict, bool) {
-	return Verdict{Reason: ReasonClientSecretOld}, r.loggedInAndProbed() && s.ClientSecretExpiry().InWarningPeriod(now)
+	return Verdict{Reason: ReasonClientSecretOld}, r.loggedInAndProbed(s.Integration) && s.ClientSecretExpiry().InWarningPeriod(now)
 }
 
 // ClientSecretRefused reports whether the identity domain has refused the stored client secret, and has issued no token for it since.

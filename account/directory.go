@@ -48,6 +48,7 @@ type Directory struct {
 	AllowedServerHosts    []string    // host patterns, or exact host:port values
 	BoundPodURLs          []string    // the addresses of an identity domain's own pods, for which it may set passwords
 	AllowedIntegrations   []string    // patterns; an empty list allows all
+	HasWatchedUsers       bool        // set only for the status
 	Mount                 shell.Mount // for commands in advice
 }
 
@@ -124,6 +125,15 @@ func (d Directory) CheckAddressAllowed(serverURL string) error {
 	}
 	return fmt.Errorf("%w: if %s is one of them, exactly that must be in allowed_server_hosts of the directory %s, so %s",
 		ErrNotOwnPod, oracle.Host(serverURL), d.Name, askForWholeList)
+}
+
+// BelongsToPod reports whether the directory is known to hold the users of the pod at serverURL. A pattern in AllowedServerHosts does not
+// count, because it may also match a test pod whose users have the same names in another identity domain.
+func (d Directory) BelongsToPod(serverURL string) bool {
+	if d.Kind == oracle.FusionDirectory {
+		return oracle.Host(serverURL) == oracle.Host(d.URL)
+	}
+	return listsExactAddress(d.BoundPodURLs, serverURL) || listsExactAddress(d.AllowedServerHosts, serverURL)
 }
 
 // matchesAny reports whether one of the globs matches the user name. It ignores case, as Oracle does.

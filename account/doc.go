@@ -34,6 +34,7 @@
 //
 //	pair             an integration with a second account, the standby                         Snapshot.Standby
 //	                 in Vault: a standby is a node; here that is a "standby node"
+//	watched user     an integration without any login, known only through its identity domain  Integration.Watched
 //	side             one account of a pair: the current one or the standby                     Side
 //	owner            the team that answers for an integration; a PasswordOwner is an entry     store.IntegrationEntry.Owner
 //	reader           a Vault identity that read the password, and may report failed logins     store.PasswordReader
@@ -166,6 +167,8 @@
 //	a password that is not served     withheld.go
 //	replicas of a proxy               lockout/readers.go; client/replicas.go is the reader's side
 //	signers and key renewal           signer.go and signer_keys.go; package rotation/tokens runs the steps and caches tokens
+//	watched users                     watched.go decides, and wording/watched.go has the advice; rotation/watch.go looks them up
+//	a module's 403 in a write         rotation/write_modules.go
 //	client secrets                    client_secret.go decides, and wording/client.go has the advice; rotation/write_client.go writes them
 //	the audit record                  audit.go defines events; in rotation/store, audit_changes.go derives them and audit.go stores them
 //	a password's age for the audit    audit_age.go; rotation/store/password_ages.go carries it through writes, and

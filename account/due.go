@@ -59,8 +59,11 @@ func (s Snapshot) nextActionDuringRotation(now time.Time) (SweepAction, time.Tim
 	return ActionRotate, resume
 }
 
-// CheckDueAt returns the time of the next password or token check, or zero if an operator must act first.
+// CheckDueAt returns the time of the next check, or zero if an operator must act first.
 func (s Snapshot) CheckDueAt(now time.Time) time.Time {
+	if s.Integration.Watched { // its check sends no login, so the lockout guard has no say
+		return clock.Later(s.NextCheckSlot(now), s.Integration.PausedUntil)
+	}
 	return earliestNonZero(s.NextPasswordCheckAt(now), s.NextTokenCheckAt(now))
 }
 

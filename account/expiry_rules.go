@@ -55,6 +55,11 @@ func (s Snapshot) maxAgeUnenforced() bool {
 // PasswordSet returns when the stored password was set in Oracle. It returns the directory's date if that date is known to refer to the
 // stored password, also while the directory does not answer, and the integration's date otherwise.
 func (s Snapshot) PasswordSet() (at time.Time, byDirectory bool) {
+	if s.Integration.Watched {
+		status, _ := s.WatchedStatus()
+		return status.PasswordSetAt, !status.PasswordSetAt.IsZero()
+	}
+
 	status, _, found := s.UserStatus()
 	if !found || status.PasswordSetAt.IsZero() || s.Ledger.Observation.IntegrationID != s.Integration.ID || s.refusedAfterOutsideChange() {
 		return s.Integration.PasswordSetAt, false

@@ -38,7 +38,7 @@ func (s Snapshot) tokenChecksStopped(now time.Time) bool {
 // reconcile with action=release.
 func (s Snapshot) CanBeReleased(now time.Time) bool {
 	return s.Hold(now).Held || s.ChecksBarred() || s.TokenRecord().LastLoginResult == LoginRefused ||
-		(s.Integration.NoPassword && s.tokenChecksStopped(now))
+		(s.Integration.OnlyTokens() && s.tokenChecksStopped(now))
 }
 
 // HeldWithEndedPassword reports whether a release would send a password that a directory shows as expired or replaced.
@@ -116,9 +116,11 @@ func (s Snapshot) RotationNeedsCountReset(now time.Time) bool {
 
 // WithoutEndedLock returns the snapshot with the account's lock cleared if the lock's duration has passed. The verdict, its advice, creds/
 // and the time of the next check use this snapshot. Rotations and moves do not, because they trust an unlock only when the directory or a
-// login has shown it.
+// login has shown it. A watched user's lock stays too, because no login could confirm its end.
 func (s Snapshot) WithoutEndedLock(now time.Time) Snapshot {
-	s.Ledger = s.Ledger.AsOf(s.Policy.Limits, now)
+	if !s.Integration.Watched {
+		s.Ledger = s.Ledger.AsOf(s.Policy.Limits, now)
+	}
 	return s
 }
 

@@ -28,9 +28,10 @@ type Integration struct {
 	LoginRevision int64
 	ServerURL     string
 	Username      string
-	Modules       []oracle.Module
+	Modules       []oracle.Module // empty if only the login is checked
 	Probes        map[oracle.Module]string
-	NoPassword    bool              // the integration uses only tokens
+	NoPassword    bool              // the integration uses only tokens, or is a watched user
+	Watched       bool              // the integration has no login at all; see watched.go
 	Client        *ClientSecretInfo // nil unless the integration requests tokens with a client secret
 	PasswordSetAt time.Time         // when the password was set in Oracle, as stated by an operator or assumed
 	AgeAssumed    bool              // nobody stated PasswordSetAt, so the password may be older
@@ -70,8 +71,23 @@ func (i Integration) Rotatable() bool {
 	return r.Method != MethodNone && r.AnyPasswordEverWorked && !r.UserSharedWithDirectory && !i.NoPassword && i.DirectoryPermissionError() == nil
 }
 
-// SelectedModuleProbes returns the requests with which a check probes the selected modules.
-func (i Integration) SelectedModuleProbes() []oracle.ModuleProbes { return i.moduleProbes(i.Modules) }
+// OnlyTokens reports whether applications can log in with tokens, but not with a password.
+func (i Integration) OnlyTokens() bool { return i.NoPassword && !i.Watched }
+
+// LoginOnly reports whether the integration has modules=none, so that a check asks only whether Oracle accepts the login.
+func (i Integration) LoginOnly() bool { return len(i.Modules) == 0 }
+
+// SelectedModuleProbes returns the requests with which a check probes the selected modules. Without modules, they are those of General
+// Ledger, because Fusion's 403 proves a login as well as a row does.
+func (i Integration) SelectedModuleProbes() []oracle.ModuleProbes {
+	if !i.LoginOnly() {
+		return i.moduleProbes(i.Modules)
+	}
+
+	probes := oracle.ProbesFor(oracle.GeneralLedger, i.Probes[oracle.GeneralLedger])
+	probes.OnlyProvesLogin = true
+	return []oracle.ModuleProbes{probes}
+}
 
 // UnselectedModuleProbes returns the requests that probe the modules that are not selected. A check uses them to find privileges that the
 // user does not need.

@@ -91,8 +91,10 @@ func (s Snapshot) ChangeSinceCheck(status oracle.UserStatus, afterStart bool) (c
 	// If the directory did not answer the last check, the status stopped showing the problems that it had reported. A problem that persists
 	// needs a check to appear again.
 	forgotten := s.EffectiveRecord().DirectoryAnswerMissing && change.blockers != loginBlockers{}
+	// Only a check can show that a watched user is seen again, or that its failed logins have ended.
+	watchedRecovered := s.Integration.Watched && (!s.seenAtLastCheck() || failuresOf(status) < failuresOf(last))
 	switch {
-	case change.blockers != loginBlockersOf(last), otherDate, unverifiedDate, forgotten:
+	case change.blockers != loginBlockersOf(last), otherDate, unverifiedDate, forgotten, watchedRecovered:
 		return change, true
 	case failuresOf(status) > failuresOf(last):
 		change.failedLoginsIfSoleChange = failuresOf(status)

@@ -54,7 +54,9 @@ type Reason string
 const (
 	ReasonLoggedIn            Reason = "logged_in"              // every selected module responds, and at least one returns a row
 	ReasonNoRows              Reason = "no_rows"                // the login works, but no selected module returns a row
-	ReasonNeverChecked        Reason = "never_checked"          // this password was never verified, or not since a change; critical past its expiry date
+	ReasonLoginOnly           Reason = "login_only"             // the login works, and modules=none asks for no more
+	ReasonWatched             Reason = "watched"                // the identity domain shows no problem of a watched user, whose login is not tested
+	ReasonNeverChecked        Reason = "never_checked"          // no check has verified this password, or seen this watched user; critical past a password's expiry
 	ReasonExpiring            Reason = "password_expiring"      // the password expires within expiry_warning
 	ReasonPastExpiry          Reason = "password_past_expiry"   // the password is past its expiry date, but still works
 	ReasonPastMaxAge          Reason = "password_past_max_age"  // the password is older than password_max_age, but the identity domain sets no expiry
@@ -88,10 +90,10 @@ const (
 	// the account was unlocked, activated or released, but Oracle's API may reject it until unlock_delay is over
 	ReasonUnlockedWaiting Reason = "unlocked_waiting"
 
-	ReasonNoSuchUser          Reason = "no_such_user"           // Oracle returns 401, and the directory does not know the user
+	ReasonNoSuchUser          Reason = "no_such_user"           // the directory does not know the user, who is watched or gets a 401
 	ReasonSetElsewhere        Reason = "password_set_elsewhere" // Oracle returns 401, and somebody set another password after the stored one had worked
 	ReasonWrongPassword       Reason = "wrong_password"         // Oracle returns 401, and the directory shows no other problem
-	ReasonForeignFailedLogins Reason = "foreign_failed_logins"  // the login works, but logins of another client with this user fail
+	ReasonForeignFailedLogins Reason = "foreign_failed_logins"  // logins of another client with this user fail, and may lock it
 	ReasonUnresolved          Reason = "rotation_unresolved"    // no password works after a rotation, or the login budget is used up
 
 	// Oracle reported that it set the password, but no login has verified it yet; critical while applications read a replaced
@@ -138,6 +140,8 @@ type reasonRow struct {
 var reasonRows = []reasonRow{
 	{ReasonLoggedIn, StateOK, SeverityOK},
 	{ReasonNoRows, StateOK, SeverityOK},
+	{ReasonLoginOnly, StateOK, SeverityOK},
+	{ReasonWatched, StateOK, SeverityOK},
 	{ReasonNeverChecked, StateUnchecked, SeverityUnknown},
 	{ReasonExpiring, StateExpiring, SeverityWarning},
 	{ReasonPastExpiry, StateExpiring, SeverityCritical},

@@ -57,9 +57,9 @@ type Record struct {
 	ReportedState ReportedState `json:"shown"`
 }
 
-// loggedInAndProbed reports whether Oracle accepted the last login, and a check has probed the modules.
-func (r Record) loggedInAndProbed() bool {
-	return r.LastLoginResult == LoginAccepted && len(r.Modules) > 0
+// loggedInAndProbed reports whether Oracle accepted the last login, and a check has probed the integration's modules, if it has any.
+func (r Record) loggedInAndProbed(i Integration) bool {
+	return r.LastLoginResult == LoginAccepted && (len(r.Modules) > 0 || i.LoginOnly())
 }
 
 // withLoginResult returns the record after Oracle accepted or refused a login, which ends a series of checks without a usable answer.

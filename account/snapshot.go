@@ -45,7 +45,7 @@ type Snapshot struct {
 // refused, which that rotation still has to settle.
 func (s Snapshot) EffectiveRecord() Record {
 	r := s.storedRecordForSubject()
-	if s.Integration.NoPassword {
+	if s.Integration.OnlyTokens() {
 		return s.tokenOnlyRecord(r)
 	}
 

@@ -15,10 +15,13 @@ const (
 	AccessPassword AccessKind = "password"
 	AccessToken    AccessKind = "token"
 	AccessBoth     AccessKind = "both"
+	AccessNone     AccessKind = "none" // a watched user, of which Vault holds no login
 )
 
 // AccessKinds lists every kind.
-func AccessKinds() []AccessKind { return []AccessKind{AccessPassword, AccessToken, AccessBoth} }
+func AccessKinds() []AccessKind {
+	return []AccessKind{AccessPassword, AccessToken, AccessBoth, AccessNone}
+}
 
 // TokenAccess holds the results of an integration's token checks, and its signer. With a client secret, only Record is set.
 type TokenAccess struct {
@@ -33,6 +36,8 @@ type TokenAccess struct {
 // AccessKind returns the kind of credential that the integration offers.
 func (s Snapshot) AccessKind() AccessKind {
 	switch {
+	case s.Integration.Watched:
+		return AccessNone
 	case s.Integration.NoPassword:
 		return AccessToken
 	case s.Token != nil:
@@ -184,6 +189,11 @@ func RecordAfterTokenIssuedAgain(s Snapshot, now time.Time) Record {
 }
 
 // TokenAccessedModule reports whether the last token check could access a module, which shows that tokens can replace the password.
+// With modules=none, an accepted token is enough.
 func (s Snapshot) TokenAccessedModule() bool {
-	return len(accessibleModules(s.TokenRecord().Modules)) > 0
+	r := s.TokenRecord()
+	if s.Integration.LoginOnly() {
+		return r.LastLoginResult == LoginAccepted
+	}
+	return len(accessibleModules(r.Modules)) > 0
 }

@@ -12,7 +12,8 @@ import (
 //  2. problem picks the most important problem of the whole integration, from those two reasons and the other warnings.
 //  3. verdictToShow picks another verdict, if one applies, when there is no problem or when a pause or a rotation hides it.
 //
-// The conditions of the rules are in verdict_rules.go, and the meaning of each reason is in reason.go.
+// The conditions of the rules are in verdict_rules.go, and the meaning of each reason is in reason.go. A watched user has its own rules, in
+// watched.go.
 
 // A Verdict is the engine's assessment of an integration.
 type Verdict struct {
@@ -36,10 +37,16 @@ func Judge(s Snapshot, now time.Time) Verdict {
 	}
 
 	s = s.WithoutEndedLock(now)
-	a := assess(s, now)
-	v := a.verdictToShow(a.problem())
+	var v Verdict
+	if s.Integration.Watched {
+		v = judgeWatched(s, now)
+	} else {
+		a := assess(s, now)
+		v = a.verdictToShow(a.problem())
+	}
+
 	v.Expiry = s.Expiry()
-	if s.Integration.NoPassword {
+	if s.Integration.OnlyTokens() {
 		v.Expiry = s.Token.Signer.CertificateEnds()
 	}
 	v.ChangesAt = changesAt(s, v, now)
@@ -47,7 +54,7 @@ func Judge(s Snapshot, now time.Time) Verdict {
 }
 
 // problem returns the verdict for the integration's most important problem: a critical one, or else the first warning. If there is none,
-// the verdict's reason is logged_in, no_rows or never_checked.
+// the verdict's reason is logged_in, no_rows, login_only or never_checked.
 func (a passwordAndTokenVerdicts) problem() Verdict {
 	// The cases of this switch are the critical problems, in order of precedence.
 	switch {
@@ -180,7 +187,7 @@ func passwordVerdictRules() []rule {
 		moduleError,           // yields module_error, a warning
 		nearExpiry,            // password_past_expiry is critical; password_expiring and password_past_max_age are warnings
 		unusableNeverVerified, // yields never_checked, raised to critical
-		loginAndModulesWork,   // yields logged_in or no_rows, both ok
+		loginAndModulesWork,   // yields logged_in, no_rows or login_only, all ok
 	}
 }
 

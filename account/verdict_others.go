@@ -13,20 +13,27 @@ func (s Snapshot) OtherWarnings(shown Verdict, now time.Time) (others []Verdict)
 		return nil
 	}
 
-	a := assess(s, now)
-	all := a.warningsDespitePause()
-	if !a.paused() {
-		all = slices.Concat(a.warnings(), all, a.unknownExpiryWarning())
-	}
-
 	named := []Reason{shown.Reason}
-	for _, v := range all {
+	for _, v := range s.allWarnings(now) {
 		if !slices.Contains(named, v.Reason) {
 			named = append(named, v.Reason)
 			others = append(others, v)
 		}
 	}
 	return others
+}
+
+// allWarnings returns the warnings that no pause hides, for an integration without a critical problem.
+func (s Snapshot) allWarnings(now time.Time) warningList {
+	if s.Integration.Watched {
+		return watchedProblems(s, now)
+	}
+
+	a := assess(s, now)
+	if a.paused() {
+		return a.warningsDespitePause()
+	}
+	return slices.Concat(a.warnings(), a.warningsDespitePause(), a.unknownExpiryWarning())
 }
 
 // HiddenModuleOrHostWarning returns the warning about a module or the host that follows from the record r, if the status does not show it because

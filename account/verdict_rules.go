@@ -220,7 +220,7 @@ func (r Record) moduleResultVerdict(result oracle.ModuleResult, reason Reason) (
 // nearExpiry returns a verdict if a verified password expires soon by its age, or is past its expiry and still works.
 func nearExpiry(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	expiry := s.Expiry()
-	if !r.loggedInAndProbed() || expiry.IsZero() || now.Before(s.ExpiryWarnFrom()) {
+	if !r.loggedInAndProbed(s.Integration) || expiry.IsZero() || now.Before(s.ExpiryWarnFrom()) {
 		return Verdict{}, false
 	}
 	if now.Before(expiry) {
@@ -237,7 +237,7 @@ func nearExpiry(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 // send it.
 func unusableNeverVerified(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	v := Verdict{Reason: ReasonNeverChecked, Confidence: NoConfidence, RaisedToCritical: true}
-	return v, !r.loggedInAndProbed() && (s.PasswordExpired(now) || s.UnverifiedAtLastAttempt(now))
+	return v, !r.loggedInAndProbed(s.Integration) && (s.PasswordExpired(now) || s.UnverifiedAtLastAttempt(now))
 }
 
 // certificateExpiring returns a verdict if tokens work, but the signer's certificate expires soon.
@@ -248,12 +248,15 @@ func certificateExpiring(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 
 // loginAndModulesWork returns a verdict if Oracle accepted the login and each selected module returned a collection, even an empty one. It
 // is the only rule that yields the state ok.
-func loginAndModulesWork(_ Snapshot, r Record, _ time.Time) (Verdict, bool) {
-	if !r.loggedInAndProbed() || len(accessibleModules(r.Modules)) < len(r.Modules) {
+func loginAndModulesWork(s Snapshot, r Record, _ time.Time) (Verdict, bool) {
+	if !r.loggedInAndProbed(s.Integration) || len(accessibleModules(r.Modules)) < len(r.Modules) {
 		return Verdict{}, false
 	}
 	verdict := Verdict{Reason: ReasonLoggedIn, Confidence: Confirmed}
-	if countResults(r, oracle.Empty) == len(r.Modules) {
+	switch {
+	case s.Integration.LoginOnly():
+		verdict.Reason = ReasonLoginOnly
+	case countResults(r, oracle.Empty) == len(r.Modules):
 		verdict.Reason = ReasonNoRows
 	}
 	return verdict, true

@@ -91,3 +91,10 @@ func notRotatedError(owner account.PasswordOwner, s account.Snapshot, outcome ro
 		Denial:    string(outcome.Denial),
 	}
 }
+
+// errWatched returns the error of each path that serves or changes a login, for a watched user. It avoids the words by which package client
+// recognizes that another path has the credential.
+func errWatched(name string) error {
+	return usererror.New(usererror.NoPassword, "this user is only watched, so Vault holds no login to serve or change: "+
+		"ask whoever has the password, or store it with `vault patch MOUNT/integrations/%s password=@FILE`", name)
+}

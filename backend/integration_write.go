@@ -65,7 +65,7 @@ func (b *backend) checkRepeatedSecret(ctx context.Context, req request) (noResul
 	switch {
 	case s.Integration.Disabled, began.Before(s.Integration.PausedUntil):
 		return "the integration is paused or disabled" + unverified
-	case slices.ContainsFunc(s.Accounts(), func(one account.Snapshot) bool { return one.Ledger.FailedLogins() > 0 }):
+	case !s.Integration.Watched && slices.ContainsFunc(s.Accounts(), func(one account.Snapshot) bool { return one.Ledger.FailedLogins() > 0 }):
 		return "an earlier login has failed or is still running" + unverified
 	}
 
@@ -105,10 +105,10 @@ func (w writtenIntegration) data() map[string]any {
 	return data
 }
 
-// passwordExpiry returns when the password expires, or zero if the integration has no password. In that case verdict.Expiry is the expiry
+// passwordExpiry returns when the password expires, or zero if the integration has only tokens. In that case verdict.Expiry is the expiry
 // of the signer's certificate.
 func (w writtenIntegration) passwordExpiry() time.Time {
-	if w.snapshot.Integration.NoPassword {
+	if w.snapshot.Integration.OnlyTokens() {
 		return time.Time{}
 	}
 	return w.verdict.Expiry
@@ -173,8 +173,12 @@ func (w writtenIntegration) ageWarnings() []string {
 	expiry := w.passwordExpiry()
 	expired := !expiry.IsZero() && !w.now.Before(expiry)
 	if expired && w.verdict.Reason != account.ReasonPastMaxAge {
+		wrongDate := ", or correct password_set_time or the policy's password_max_age"
+		if w.snapshot.Integration.Watched { // its date comes from the identity domain
+			wrongDate = ""
+		}
 		warnings = append(warnings, "the password has expired by its age: "+
-			"replace it as `vault read MOUNT/status/"+w.patch.Name+"` says, or correct password_set_time or the policy's password_max_age")
+			"replace it as `vault read MOUNT/status/"+w.patch.Name+"` says"+wrongDate)
 	}
 
 	samePassword := w.patch.Password.HasValue() && !change.HasNewPassword

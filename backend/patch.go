@@ -30,6 +30,7 @@ func integrationPatch(req request) patch.Integration {
 			Scope:         field[string](f, "scope"),
 			SecretSetTime: statedDate(f, "client_secret_set_time"),
 		},
+		WatchOnly: field[bool](f, "watch_only"),
 
 		RetryAttempts: field[int](f, "retry_attempts"),
 		Modules:       field[[]string](f, "modules"),

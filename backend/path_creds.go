@@ -125,7 +125,7 @@ func credsSchema() map[string]*framework.FieldSchema {
 			Required:    true,
 			Description: "How often to repeat a request after a temporary failure. Never repeat it after a 401.",
 		},
-		"modules":            {Type: framework.TypeStringSlice, Required: true, Description: "The selected finance modules."},
+		"modules":            {Type: framework.TypeStringSlice, Required: true, Description: "The selected finance modules, or none."},
 		"credential_version": {Type: framework.TypeInt, Required: true, Description: "Starts at 1 and grows by 1 with every new password or client secret."},
 		"last_vault_rotation": {
 			Type:        framework.TypeString,
@@ -170,9 +170,13 @@ func (b *backend) credsList(_ context.Context, _ request) (*logical.Response, er
 	})), nil
 }
 
-// enabledEntry returns the named integration, including its passwords. It returns an error if the integration is disabled.
+// enabledEntry returns the named integration, including its passwords. It returns an error if the integration is disabled, or is a watched
+// user.
 func (b *backend) enabledEntry(ctx context.Context, name string) (store.IntegrationEntry, error) {
 	entry, err := b.store.IntegrationToServe(ctx, name)
+	if err == nil && entry.Watched() {
+		return entry, errWatched(name)
+	}
 	return entry, cmp.Or(err, checkEnabled(store.IntegrationRef(name), entry.Disabled))
 }
 
@@ -301,7 +305,7 @@ func (b *backend) credsRead(ctx context.Context, req request) (*logical.Response
 		"password":            entry.Password.Reveal(),
 		"timeout":             seconds(entry.Timeout),
 		"retry_attempts":      entry.MaxRequestRetries,
-		"modules":             moduleCodes(entry.Modules),
+		"modules":             selectedModuleCodes(entry.Modules),
 		"credential_version":  entry.CredentialVersion,
 		"last_vault_rotation": clock.Stamp(entry.CredentialStoredAt),
 		"ttl":                 seconds(served.ttl),

@@ -32,8 +32,9 @@ func integrationSchema() map[string]*framework.FieldSchema {
 		"retry_attempts": intField("How often a request is repeated after a temporary failure, such as 503, 0 to 10 (default 3). " +
 			"It is never repeated after a 401, or after a 502 or 504 that may hide one."),
 		"modules": {
-			Type:        framework.TypeCommaStringSlice,
-			Description: "Finance modules to verify: " + strings.Join(oracle.ModuleCodes(), ", ") + ", or their full names (default GL).",
+			Type: framework.TypeCommaStringSlice,
+			Description: "Finance modules to verify: " + strings.Join(oracle.ModuleCodes(), ", ") + ", or their full names (default GL). " +
+				"With none, the engine checks only the login.",
 		},
 		"probes": {
 			Type: framework.TypeKVPairs,
@@ -71,6 +72,8 @@ func integrationSchema() map[string]*framework.FieldSchema {
 			Description: "Rotate by the policy's schedule (default true). " +
 				"Set it to false while applications use their own copy of the password.",
 		},
+		"watch_only": boolField("Create a watched user, which has no login in Vault (default false). Needs an identity domain as directory. " +
+			"A later password ends the watching. To give the user only tokens, send false."),
 		"password_set": {Type: framework.TypeBool, Description: "Read only: true if a password is stored."},
 		"self_managed": {
 			Type: framework.TypeBool,
@@ -132,7 +135,8 @@ func integrationFields() map[string]*framework.FieldSchema {
 		Type: framework.TypeInt,
 		Description: "Write only if this equals the current credential_version. " +
 			"0 only creates. With cas, the engine also tries a password that a rotation has replaced. " +
-			"With 0 and auto_rotate=false, as in an import, it never tries a replaced or rejected one. Not stored.",
+			"With 0 and auto_rotate=false, as in an import, it never tries a replaced or rejected one, " +
+			"and stores modules=none if no module is named and Fusion forbids GL. Not stored.",
 	}
 
 	all["rotate_proxy_password"] = &framework.FieldSchema{
@@ -229,6 +233,12 @@ An OAuth client's secret can take the place of the password:
         server_url=https://abcd.fa.us2.oraclecloud.com modules=AP client_id=ID \
         client_secret=@secret.txt token_url=https://idcs-0123.identity.oraclecloud.com scope=SCOPE
 
+If only somebody else has the password, the engine can watch the user through its identity
+domain. It then reports locks and the expiry, and sends no login:
+
+    vault write oracle-financials/integrations/bank-feed watch_only=true \
+        server_url=https://abcd.fa.us2.oraclecloud.com username=INT_BANK directory=idcs
+
 The connector's own field names, such as oracle-financials-username, work too.
 `,
 	}
@@ -257,7 +267,7 @@ func integrationResponseData(e store.IntegrationEntry) map[string]any {
 		"username":            e.Username,
 		"timeout":             seconds(e.Timeout),
 		"retry_attempts":      e.MaxRequestRetries,
-		"modules":             moduleCodes(e.Modules),
+		"modules":             selectedModuleCodes(e.Modules),
 		"policy":              e.Policy,
 		"password_set_time":   clock.Stamp(e.PasswordSetTime),
 		"password_set_source": e.PasswordSetSource,
@@ -275,6 +285,9 @@ func integrationResponseData(e store.IntegrationEntry) map[string]any {
 	if e.Client != nil {
 		addOAuthClientFields(data, e)
 		data["client_secret_set_time"] = clock.Stamp(e.Client.SetTime)
+	}
+	if e.Watched() {
+		data["watch_only"] = true
 	}
 	if e.SelfManaged {
 		data["self_managed"] = true

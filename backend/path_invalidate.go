@@ -63,6 +63,9 @@ func (r retireHandlers) invalidate(ctx context.Context, req request) (*logical.R
 	if !found {
 		return nil, usererror.UnknownIntegration(req.name)
 	}
+	if entry.Watched() {
+		return nil, errWatched(req.name)
+	}
 
 	options := rotation.PasswordResetOptions{SkipIfResetSince: get(req.fields, "before", time.Time{})}
 	if options.SkipIfResetSince.IsZero() {

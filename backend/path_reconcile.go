@@ -121,6 +121,11 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 	if !found {
 		return nil, usererror.UnknownIntegration(req.name)
 	}
+	// A release is the repair of a damaged count of failed logins. For a watched user, it sends no login.
+	repairsLedger := snapshot.Unreadable != nil && action == actionRelease
+	if snapshot.Integration.Watched && !repairsLedger {
+		return nil, errWatched(req.name)
+	}
 	reconciled := snapshot
 	if side == account.SideStandby {
 		if snapshot.Standby == nil {

@@ -59,7 +59,7 @@ func pathReport(b *backend) *framework.Path {
 					"access": {
 						Type:        framework.TypeMap,
 						Required:    true,
-						Description: "Number of integrations by access (password, token or both), for the whole mount.",
+						Description: "Number of integrations by access (password, token, both or none), for the whole mount.",
 					},
 					"signers": {
 						Type:     framework.TypeSlice,
@@ -170,7 +170,7 @@ func (b *backend) reportRow(mount, name string, cached store.CachedIntegration, 
 	integration := snapshot.Integration
 	row := b.status(snapshot, cached.Entry, now)
 	row["name"] = name
-	row["modules_selected"] = moduleCodes(integration.Modules)
+	row["modules_selected"] = selectedModuleCodes(integration.Modules)
 	row["policy"] = cached.Entry.Policy
 	return row
 }

@@ -82,6 +82,9 @@ func (r retireHandlers) retire(ctx context.Context, req request) (*logical.Respo
 	if !found {
 		return nil, usererror.UnknownIntegration(req.name)
 	}
+	if cached.Entry.Watched() {
+		return nil, errWatched(req.name)
+	}
 
 	now := clock.Now()
 	hasPassword := !cached.Entry.NoPassword

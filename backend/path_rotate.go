@@ -67,6 +67,9 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 	if !found {
 		return nil, usererror.UnknownIntegration(req.name)
 	}
+	if snapshot.Integration.Watched {
+		return nil, errWatched(req.name)
+	}
 
 	versionBefore := snapshot.Integration.CredentialVersion
 	cas, hasCAS := req.fields["cas"].(int)

@@ -83,7 +83,7 @@ func (b *backend) statusList(_ context.Context, _ request) (*logical.Response, e
 			"username":   snapshot.Integration.Username,
 			"server_url": snapshot.Integration.ServerURL,
 		}
-		if !verdict.Expiry.IsZero() && !snapshot.Integration.NoPassword {
+		if !verdict.Expiry.IsZero() && !snapshot.Integration.OnlyTokens() {
 			row["password_expiry_time"] = clock.Stamp(verdict.Expiry)
 		}
 		if snapshot.Unreadable == nil && snapshot.ExpiryUnknown(now) {

@@ -46,7 +46,7 @@ func pathToken(b *backend) *framework.Path {
 			Required:    true,
 			Description: "How often to repeat a request after a temporary failure. Never repeat it after a 401.",
 		},
-		"modules": {Type: framework.TypeStringSlice, Required: true, Description: "The selected finance modules."},
+		"modules": {Type: framework.TypeStringSlice, Required: true, Description: "The selected finance modules, or none."},
 	}, b.tokenRead, `
 Applications send it as 'Authorization: Bearer TOKEN'. It has no lease, because a token cannot
 be revoked and expires by itself. Reading again returns the same token while it has enough
@@ -128,7 +128,7 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 			"rest_api_url":    oracle.RESTAPIURL(entry.ServerURL),
 			"timeout":         seconds(entry.Timeout),
 			"retry_attempts":  entry.MaxRequestRetries,
-			"modules":         moduleCodes(entry.Modules),
+			"modules":         selectedModuleCodes(entry.Modules),
 		},
 	}, nil
 }

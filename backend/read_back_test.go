@@ -102,6 +102,7 @@ func TestEveryFieldOfIntegrationIsReadBack(t *testing.T) {
 				"oracle-financials-timeout", "oracle-financials-retry-attempts",
 			},
 			isOutput: {"password_set", "password_set_source", "former_usernames", "credential_version"},
+			"only a new integration takes it, and watched_test.go reads it back": {"watch_only"},
 		},
 	})
 }

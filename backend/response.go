@@ -109,6 +109,14 @@ func userFactsAnswer(users []account.UserAuditFacts) []any {
 	return answer
 }
 
+// selectedModuleCodes returns the codes of an integration's modules, or the word for none, so that a write accepts the result.
+func selectedModuleCodes(modules []oracle.Module) []string {
+	if len(modules) == 0 {
+		return []string{oracle.NoModules}
+	}
+	return moduleCodes(modules)
+}
+
 // moduleCodes returns the codes of modules, such as GL.
 func moduleCodes(modules []oracle.Module) []string {
 	codes := make([]string, len(modules))

@@ -169,8 +169,10 @@ func accountStatus(snapshot account.Snapshot, verdict wording.ExplainedVerdict, 
 	addLookupResult(data, snapshot)
 
 	expiry := verdict.Expiry
-	if snapshot.Integration.NoPassword {
+	if snapshot.Integration.OnlyTokens() {
 		expiry = time.Time{} // without a password, verdict.Expiry is the expiry of the signer's certificate, shown under "token"
+	}
+	if snapshot.Integration.OnlyTokens() || setSource == "" {
 		delete(data, "password_set_source")
 	}
 	if snapshot.ExpiryUnknown(now) {

@@ -118,7 +118,7 @@ func rotationSchema() map[string]*framework.FieldSchema {
 // accessSchema returns the fields of a status that describe tokens and client secrets.
 func accessSchema() map[string]*framework.FieldSchema {
 	return map[string]*framework.FieldSchema{
-		"access": textField("How applications log in: password, token or both."),
+		"access": textField("How applications log in: password, token or both. It is none for a watched user."),
 		"token": mapField("Access by tokens, if there is a signer or a client secret: " +
 			"state, severity, reason, message, action, warnings, last_check_time, last_success_time and certificate_expiry_time."),
 		"token_move_proved":         boolField("True if applications have read tokens, and no password, for the last 35 days. Absent otherwise."),

@@ -29,7 +29,7 @@ type Credential struct {
 	// RetryAttempts is how many times the application should retry a request after a temporary failure, but never after a 401 or 403.
 	// The Client leaves these retries to the application.
 	RetryAttempts int
-	// Modules are the codes of the selected finance modules, such as GL.
+	// Modules are the codes of the selected finance modules, such as GL, or only "none" if the engine checks no module.
 	Modules []string
 	// Version starts at 1 and grows by 1 with every new password. It is 0 with a token.
 	Version int

@@ -1,6 +1,7 @@
 package oracle
 
 import (
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -85,10 +86,20 @@ func ParseModule(text string) (Module, error) {
 	return "", errModule
 }
 
-// ParseModules reads a list and returns it without repeats, in the order in which it was written.
+// NoModules is the word for an empty list of modules, with which only the login is checked.
+const NoModules = "none"
+
+// ParseModules reads a list and returns it without repeats, in the order in which it was written. For NoModules it returns an empty list.
 func ParseModules(texts []string) ([]Module, error) {
 	var list []Module
 	for _, text := range texts {
+		if strings.EqualFold(strings.TrimSpace(text), NoModules) {
+			if len(texts) > 1 {
+				return nil, errors.New("none stands alone: name either modules, or none to check only the login")
+			}
+			return []Module{}, nil
+		}
+
 		m, err := ParseModule(text)
 		if err != nil {
 			return nil, err
@@ -99,7 +110,7 @@ func ParseModules(texts []string) ([]Module, error) {
 	}
 
 	if len(list) == 0 {
-		return nil, fmt.Errorf("select at least one module of %s", strings.Join(ModuleCodes(), ", "))
+		return nil, fmt.Errorf("select at least one module of %s, or none to check only the login", strings.Join(ModuleCodes(), ", "))
 	}
 	return list, nil
 }

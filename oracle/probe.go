@@ -29,6 +29,8 @@ const maxProbeDecodings = 2
 type ModuleProbes struct {
 	Module     Module
 	Candidates []string // path and query under /fscmRestApi/resources/
+	// OnlyProvesLogin means that access to the module does not matter. A survey then has no finding for it, unless the login stays unproved.
+	OnlyProvesLogin bool
 }
 
 // ProbesFor returns the resources that a check tries for a module. If own, a probe that an operator configured, is not empty, it is the

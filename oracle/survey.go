@@ -152,7 +152,9 @@ func (s *moduleSurvey) result(modules []ModuleProbes) SurveyResult {
 
 	findings := s.findings
 	for i, probes := range modules {
-		findings.Modules = append(findings.Modules, findingOf(probes.Module, s.attemptsByModule[i]))
+		if !probes.OnlyProvesLogin || findings.Login != LoginAccepted {
+			findings.Modules = append(findings.Modules, findingOf(probes.Module, s.attemptsByModule[i]))
+		}
 	}
 	return findings
 }

@@ -22,7 +22,8 @@ var ErrOtherAccount = usererror.New(usererror.Conflict, "somebody else changed t
 var errRotating = errors.New("a rotation is running")
 
 // Check tests the token and the passwords that planCheck selects, and stores the results. It returns the lockout guard's decision on the
-// first password, or on the token if it tests no password. A failure at Oracle is stored as a result, and not returned as an error.
+// first password, or on the token if it tests no password. A failure at Oracle is stored as a result, and not returned as an error. For
+// a watched user, Check only asks the identity domain.
 func (e *Engine) Check(ctx context.Context, req CheckRequest) (lockout.Decision, error) {
 	snapshot := func() account.Snapshot {
 		s, _ := e.cache.Snapshot(req.Name)
@@ -34,6 +35,10 @@ func (e *Engine) Check(ctx context.Context, req CheckRequest) (lockout.Decision,
 	}
 
 	planned := snapshot()
+	if planned.Integration.Watched {
+		return e.checkWatched(ctx, req, planned)
+	}
+
 	plan := planCheck(req, planned, clock.Now())
 	// This check may be the first login to one of the directory's pods. The directory then stores that pod as its own.
 	defer e.store.TryBindDirectoryPods(ctx, planned.Integration.Directory)

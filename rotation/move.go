@@ -75,7 +75,8 @@ func (w *Writer) moveWithLedgers(ctx context.Context, move store.MoveApproval, r
 
 // pingTarget returns an error if an account would move without a login to an address that does not answer, or with a wrong CA.
 func (w *Writer) pingTarget(ctx context.Context, move store.MoveApproval, ref store.Reference) error {
-	if len(w.UntestedUsers(move, ref)) == 0 {
+	integration, _ := w.entryOf(ref).(store.IntegrationEntry)
+	if len(w.UntestedUsers(move, ref)) == 0 && !integration.Watched() {
 		return nil
 	}
 

@@ -145,8 +145,15 @@ func (e *Engine) TimesOf(name string, now time.Time) (sweep.JobSchedule, bool) {
 		}
 	}
 
+	// The check of a watched user asks only its identity domain, so a domain that hangs must not use up the pod's share of the checks.
+	host := snapshot.Integration.ServerURL
+	if snapshot.Integration.Watched {
+		directory, _ := e.cache.Directory(snapshot.Integration.Directory)
+		host = directory.Entry.URL
+	}
+
 	_, due := snapshot.NextSweepAction(now)
-	return sweep.JobSchedule{Host: snapshot.Integration.ServerURL, DueAt: due, StatusChangeAt: wake, NextCheckSlotAt: snapshot.NextCheckSlot(now)}, true
+	return sweep.JobSchedule{Host: host, DueAt: due, StatusChangeAt: wake, NextCheckSlotAt: snapshot.NextCheckSlot(now)}, true
 }
 
 // isCheckingOrRotating reports whether the integration is being checked or rotated. Callers then postpone storing its state, so that

@@ -118,7 +118,11 @@ func (w *Writer) writeIntegration(
 
 	// Ask for a confirmation only if the write is otherwise valid.
 	change.Entry.MustMatchSignerPod = mustEnforceSignerPod(old, change.Entry)
-	if err := cmp.Or(store.CheckIntegration(w.cache, options.Name, old, change.Entry), change.MissingConfirmationErr); err != nil {
+	if err := cmp.Or(
+		store.CheckIntegration(w.cache, options.Name, old, change.Entry),
+		store.CheckMayWatch(w.cache, options.Name, old, change.Entry, change.IsPodMove),
+		change.MissingConfirmationErr,
+	); err != nil {
 		return IntegrationWriteResult{}, err
 	}
 
@@ -153,9 +157,17 @@ func (w *Writer) writeIntegration(
 	if err := w.verifyTokens(ctx, p, &logins); err != nil {
 		return IntegrationWriteResult{}, err
 	}
+	if p.plan.WatchedLookup == LoginDeferred {
+		logins.warnings = append(logins.warnings, "stored without a lookup: the user is unchecked until the identity domain has been asked")
+	}
 
 	if p.DryRun {
 		return w.preview(p, logins), nil
+	}
+	if p.plan.WatchedLookup == LoginRequired {
+		if err := w.lookUpWatched(ctx, p); err != nil {
+			return IntegrationWriteResult{}, err
+		}
 	}
 	if p.plan.LookUpInNewDirectory {
 		w.lookUpInNewDirectory(ctx, p, logins)

@@ -12,6 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
@@ -102,6 +103,9 @@ func (w *Writer) checkUnchanged(ctx context.Context, p plannedWrite) error {
 // earlier check results. A password is marked as verified if Oracle accepted it during the write.
 func (p plannedWrite) entryWithLoginResults(logins loginResults) store.IntegrationEntry {
 	entry := p.Entry.Clone()
+	if logins.dropsModules {
+		entry.Modules = []oracle.Module{}
+	}
 
 	// Both accounts take their revisions from one counter, because a rotation exchanges them.
 	revision := max(entry.LoginRevision, entry.Rotation.HighestLoginRevision)
@@ -151,7 +155,9 @@ func (w *Writer) snapshotAfter(
 		after.Ledger = logins.current.Ledger
 		const leastPrivilege = false // a write probes only the selected modules
 		after.Record = account.RecordAfterCheck(after, *logins.current, leastPrivilege, now)
-	case p.plan.CurrentPasswordLogin.NeedsVerification():
+	case p.plan.WatchedLookup == LoginRequired:
+		after.Record = account.RecordAfterWatch(after, true, now)
+	case p.plan.CurrentPasswordLogin.NeedsVerification(), p.plan.WatchedLookup == LoginDeferred:
 		after = account.AfterUnverifiedWrite(before, after, logins.untried, now)
 	}
 	p.updateStandby(before.Standby, after.Standby, logins, now)

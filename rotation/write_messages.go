@@ -141,7 +141,7 @@ func errNoPrivilege(proof string, f oracle.SurveyResult, modulesAssumed bool) er
 	switch {
 	case modulesAssumed:
 		text = wording.Paragraph(wording.ForbiddenModulesText(f.Modules)+".", wording.QuoteForbidden(f.Modules),
-			"GL is only the default, so name the user's modules, as in modules=AP,AR.", wording.FileTransferAdvice)
+			"GL is only the default, so name the user's modules, as in modules=AP,AR or modules=none.", wording.FileTransferAdvice)
 	case len(modulesWith(f, oracle.NoPrivilege)) == len(f.Modules):
 		text = wording.Paragraph(text+".", wording.LocationAdvice, wording.FileTransferAdvice)
 	}

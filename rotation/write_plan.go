@@ -30,6 +30,8 @@ type WritePlan struct {
 	// LookUpInNewDirectory means that the write names a new directory, and looks up there each account whose password it has not sent. For
 	// any lookup, the directory may log in as its own user.
 	LookUpInNewDirectory bool
+	// WatchedLookup is the only request for a watched user. It is a lookup and no login, but can be required or deferred like one.
+	WatchedLookup LoginRequirement
 }
 
 // loginCount returns how many passwords and tokens the write sends to the pod at most.
@@ -43,11 +45,13 @@ func (p WritePlan) loginCount() (count int) {
 }
 
 // leavesUntested reports whether the write asks for verification, and has a password or client secret for which the plan has no login,
-// because it is the stored one. An import only compares passwords, and must not reveal whether one is equal.
+// because it is the stored one, or repeats a watched user. An import only compares passwords, and must not reveal whether one is
+// equal.
 func (p WritePlan) leavesUntested(write patch.Integration) bool {
 	repeats := (write.Password.HasValue() && p.CurrentPasswordLogin == NoLogin) ||
 		(write.StandbyPassword.HasValue() && p.StandbyPasswordLogin == NoLogin) ||
-		(write.Client.Secret.HasValue() && p.CurrentTokenLogin == NoLogin)
+		(write.Client.Secret.HasValue() && p.CurrentTokenLogin == NoLogin) ||
+		(write.WatchOnly.Value && p.WatchedLookup == NoLogin)
 	return repeats && write.Verify && !write.DryRun && !write.ReplaceOnlyIfRefused
 }
 
@@ -91,6 +95,13 @@ func planWrite(
 	}
 
 	var plan WritePlan
+	if next.Watched() {
+		if next.Account() != old.Account() || next.Directory != old.Directory {
+			plan.WatchedLookup = requiredOrDeferred
+		}
+		return plan
+	}
+
 	switch {
 	case change.SideToRetry == account.SideCurrent:
 		plan.CurrentPasswordLogin = requiredOrDeferred

@@ -57,9 +57,9 @@ func TestPlanWrite(t *testing.T) {
 		"new signer of a pair": {old: single + standby, change: signer, want: WritePlan{CurrentTokenLogin: required, StandbyTokenLogin: required}},
 		"signer removed":       {old: single + standby + signer, change: `"signer": "",`},
 
-		"new URL":     {old: single + standby + signer, change: url, want: WritePlan{required, required, required, required, false}},
-		"new CA":      {old: single + standby + signer, change: `"ca_cert": "x",`, want: WritePlan{required, required, required, none, false}},
-		"new modules": {old: single + standby + signer, change: modules, want: WritePlan{required, optional, required, none, false}},
+		"new URL":     {old: single + standby + signer, change: url, want: WritePlan{required, required, required, required, false, none}},
+		"new CA":      {old: single + standby + signer, change: `"ca_cert": "x",`, want: WritePlan{required, required, required, none, false, none}},
+		"new modules": {old: single + standby + signer, change: modules, want: WritePlan{required, optional, required, none, false, none}},
 		"new modules in a rotation": {
 			old: single + standby + signer + rotating, change: modules, want: WritePlan{CurrentPasswordLogin: later, CurrentTokenLogin: required},
 		},

@@ -31,14 +31,14 @@ func (w *Writer) verifyTokens(ctx context.Context, p plannedWrite, logins *login
 	}
 
 	if p.plan.CurrentTokenLogin == LoginRequired {
-		if logins.token, err = w.verifyToken(ctx, p, p.Entry); err != nil {
+		if logins.token, err = w.verifyToken(ctx, p, p.Entry, logins); err != nil {
 			return err
 		}
-		logins.warnings = append(logins.warnings, moduleWarnings(logins.token.findings)...)
+		logins.warnOfModules("", logins.token.findings)
 	}
 
 	if p.plan.StandbyTokenLogin == LoginRequired {
-		if _, err := w.verifyToken(ctx, p, p.Entry.Swapped()); err != nil {
+		if _, err := w.verifyToken(ctx, p, p.Entry.Swapped(), logins); err != nil {
 			return withStandbyAccountPrefix(err)
 		}
 	}
@@ -46,7 +46,7 @@ func (w *Writer) verifyTokens(ctx context.Context, p plannedWrite, logins *login
 }
 
 // verifyToken gets a token for the current account of entry, and probes the selected modules with it.
-func (w *Writer) verifyToken(ctx context.Context, p plannedWrite, entry store.IntegrationEntry) (*tokenVerification, error) {
+func (w *Writer) verifyToken(ctx context.Context, p plannedWrite, entry store.IntegrationEntry, logins *loginResults) (*tokenVerification, error) {
 	test := tokenLoginParams{by: lockout.ByEngine, probes: entry.ToAccount(p.Name).SelectedModuleProbes(), timeLimit: tokenLoginTimeLimitOf(ctx)}
 	available := timeBeforeCommit(ctx, domainTimeout+jobs.LoginTimeout)
 	if available < time.Second {
@@ -73,16 +73,7 @@ func (w *Writer) verifyToken(ctx context.Context, p plannedWrite, entry store.In
 	case verified.findings.Login != oracle.LoginAccepted:
 		return nil, p.tokenError(entry, verified)
 	}
-
-	// A 403 fails the write of a client secret only for a module that the write adds, or if the write removes the password. Otherwise a
-	// missing privilege would keep a regenerated secret from being stored.
-	isNew := func(module string) bool {
-		return entry.Client == nil || p.RemovesPassword || !p.alreadyChecksModule(entry.Account(), module)
-	}
-	if slices.ContainsFunc(modulesWith(verified.findings, oracle.NoPrivilege), isNew) {
-		return nil, errNoPrivilege("token", verified.findings, p.ModulesAssumed && entry.Username == p.Entry.Username)
-	}
-	return &verified, nil
+	return &verified, p.judgeTokenModules(entry, verified.findings, logins)
 }
 
 // verifySignerKey tests the key of the entry's signer, if the domain has not accepted it yet.

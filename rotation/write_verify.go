@@ -22,6 +22,7 @@ type loginResults struct {
 	token            *tokenVerification
 	// untried and untriedStandby identify new passwords that are stored without a login.
 	untried, untriedStandby lockout.Fingerprint
+	dropsModules            bool // the integration is stored with modules=none; see plannedWrite.mayDropModules
 	warnings                []string
 }
 
@@ -99,30 +100,27 @@ func (w *Writer) verifyCurrent(ctx context.Context, p plannedWrite, logins *logi
 	}
 
 	logins.current, err = w.verifyAccount(ctx, p, integration, subject, p.Entry.PasswordsEntry)
+	if err == nil {
+		err = p.judgePasswordModules(integration, logins.current.Findings, logins)
+	}
 	if err != nil {
 		// Oracle may have accepted the stored password although the write fails, for example for a new module.
 		sentStored := subject != (lockout.Subject{})
 		if sentStored && logins.current != nil && logins.current.Accepted() {
 			w.recordLoginAndScheduleCheck(ctx, p.Name, logins.current.Ledger)
 		}
-		return err
 	}
-
-	logins.warnings = append(logins.warnings, moduleWarnings(logins.current.Findings)...)
-	return nil
+	return err
 }
 
 // verifyStandby logs in as the standby account. A refusal is recorded as a failure of subject, unless that is zero.
 func (w *Writer) verifyStandby(ctx context.Context, p plannedWrite, subject lockout.Subject, logins *loginResults) (err error) {
 	standby := w.cache.SnapshotWithoutCheckResults(p.Name, p.Entry).Standby
 	logins.standby, err = w.verifyAccount(ctx, p, standby.Integration, subject, *p.Entry.Standby)
-	if err != nil {
-		return withStandbyAccountPrefix(err)
+	if err == nil {
+		err = p.judgePasswordModules(standby.Integration, logins.standby.Findings, logins)
 	}
-	for _, warning := range moduleWarnings(logins.standby.Findings) {
-		logins.warnings = append(logins.warnings, standbyPrefix+warning)
-	}
-	return nil
+	return withStandbyAccountPrefix(err)
 }
 
 // verifyStandbyOrWarn verifies an unchanged standby account for new modules or probes, and turns a failure into a warning. It reads the
@@ -163,8 +161,8 @@ func (w *Writer) lookUpInNewDirectory(ctx context.Context, p plannedWrite, login
 	observe(s.Standby, logins.standby)
 }
 
-// verifyAccount checks an account with one login. The subject is zero unless the password is the stored one. It returns an error if the
-// write must be rejected. The verification may then be nil.
+// verifyAccount checks an account with one login. The subject is zero unless the password is the stored one. It returns an error unless
+// Oracle accepts the login. The verification may then be nil.
 func (w *Writer) verifyAccount(
 	ctx context.Context, p plannedWrite, integration account.Integration, subject lockout.Subject, passwords store.PasswordsEntry,
 ) (*account.Verification, error) {
@@ -238,20 +236,7 @@ func (w *Writer) verifyAccount(
 		}
 		return &verification, err
 	}
-
-	// A 403 fails the write only for a module that the write adds. Otherwise an old missing privilege would keep a valid password from
-	// being stored.
-	isNew := func(module string) bool { return !p.alreadyChecksModule(user, module) }
-	if p.Verify && slices.ContainsFunc(modulesWith(verification.Findings, oracle.NoPrivilege), isNew) {
-		return &verification, errNoPrivilege("login", verification.Findings, p.ModulesAssumed)
-	}
 	return &verification, nil
-}
-
-// alreadyChecksModule reports whether the stored integration checks the module for this account, and with the same probe as the written one.
-func (p plannedWrite) alreadyChecksModule(user account.ID, module string) bool {
-	sameProbe := p.old.Probes[module] == p.Entry.Probes[module]
-	return sameProbe && slices.Contains(p.old.Modules, oracle.Module(module)) && slices.Contains(p.old.Accounts(), user)
 }
 
 // attemptKind returns the AttemptKind for the write's password logins, which says whether they may send a refused or replaced password.

@@ -20,12 +20,13 @@ type VerdictCase struct {
 	Confidence account.StateConfidence
 }
 
-// Verdicts returns all verdict cases: plain, with a directory, with a rotation and with tokens.
+// Verdicts returns all verdict cases: plain, with a directory, with a rotation, with tokens, and of watched users.
 func Verdicts() map[string]VerdictCase {
 	all := maps.Clone(verdicts)
 	maps.Copy(all, directoryVerdicts)
 	maps.Copy(all, rotationVerdicts)
 	maps.Copy(all, verdictsOnTokens)
+	maps.Copy(all, watchedVerdicts)
 	return all
 }
 
@@ -42,6 +43,9 @@ func WithDamagedPolicy(s *account.Snapshot) {
 }
 
 var verdicts = map[string]VerdictCase{
+	"only the login is checked": {
+		[]Change{func(s *account.Snapshot) { s.Integration.Modules, s.Record.Modules = nil, nil }}, account.Day, "ok", "ok", "login_only", "confirmed",
+	},
 	"logs in and every module has rows": {nil, account.Day, "ok", "ok", "logged_in", "confirmed"},
 	"undated, but the domain has a date": {
 		[]Change{Undated, WithView(With(agesIn(90*account.Day), func(v *oracle.UserStatus) { v.PasswordSetAt = Start }))},

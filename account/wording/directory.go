@@ -61,7 +61,7 @@ func DirectoryStatusOf(d account.Directory, h account.DirectoryHealth, l lockout
 	if status.Frozen = d.FrozenByPolicy != ""; status.Frozen {
 		diagnosed = diagnosed.note(sentence(FreezeWarning(d.Mount, d.FrozenByPolicy)))
 	}
-	diagnosed.effect = cmp.Or(diagnosed.effect, directoryEffect(status.State))
+	diagnosed.effect = cmp.Or(diagnosed.effect, directoryEffect(d, status.State))
 	status.Advice = diagnosed.withAdminRequiredNotice(d.Mount).advice()
 	return status
 }
@@ -109,9 +109,12 @@ func diagnoseDirectory(d account.Directory, h account.DirectoryHealth, reason ac
 }
 
 // directoryEffect returns the sentence with which the message of a directory begins, or "" if the directory has no problem.
-func directoryEffect(state account.DirectoryState) string {
-	if state == account.DirectoryOK || state == account.DirectoryUnchecked {
+func directoryEffect(d account.Directory, state account.DirectoryState) string {
+	switch {
+	case state == account.DirectoryOK || state == account.DirectoryUnchecked:
 		return ""
+	case d.HasWatchedUsers:
+		return "Watched users cannot be seen, so their locks go unnoticed, and no password can be rotated."
 	}
 	return "Applications do not notice, but their passwords cannot be rotated."
 }

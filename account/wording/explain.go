@@ -73,6 +73,9 @@ func (t messageInput) diagnose() diagnosis {
 	if t.verdict.Reason == account.ReasonStorageUnreadable {
 		return t.unreadable()
 	}
+	if t.Integration.Watched {
+		return t.diagnoseWatched()
+	}
 
 	d := t.withStaleStatusCaveats(t.diagnoseWithSafeRepair().withEffect(t.impactText()))
 	d.otherWarnings = t.otherWarnings()

@@ -91,7 +91,7 @@ func RefusalBlocksRotationWarning(s account.Snapshot, now time.Time) string {
 // UnreadDomainPolicyWarning returns a warning if the identity domain knows the user but its password policy could not be read, or "".
 func UnreadDomainPolicyWarning(s account.Snapshot) string {
 	status, _, _ := s.UserStatus()
-	if s.Integration.DirectoryKind != oracle.IdentityDomain || s.Integration.NoPassword || status.Found != oracle.Yes {
+	if s.Integration.DirectoryKind != oracle.IdentityDomain || s.Integration.OnlyTokens() || status.Found != oracle.Yes {
 		return ""
 	}
 
@@ -203,6 +203,9 @@ func excludedByDirectoryText(s account.Snapshot) string {
 	i, found := s.ExcludedByDirectory()
 	if !found {
 		return ""
+	}
+	if i.Watched {
+		return fmt.Sprintf("The engine cannot watch %s through the directory %s: %v.", i.Username, i.Directory, i.DirectoryAllowlistErr)
 	}
 	return fmt.Sprintf("The engine does not query the directory %s for %s, and cannot set that user's password: %v.",
 		i.Directory, i.Username, i.DirectoryAllowlistErr)

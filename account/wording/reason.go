@@ -102,6 +102,8 @@ func (t messageInput) diagnoseAccountReason() diagnosis {
 	case account.ReasonNoRows:
 		return because("The login works, but no selected module returns a row.").
 			do("If applications miss data, give the user data access (data security) in Fusion.", action{})
+	case account.ReasonLoginOnly:
+		return because("The login works. With modules=none, no module is checked.")
 	case account.ReasonNeverChecked:
 		return t.neverChecked()
 	case account.ReasonExpiring:

@@ -14,6 +14,7 @@ type ReminderFacts struct {
 	Name            string
 	Username        string
 	StandbyUsername string // empty unless the integration is a pair
+	Watched         bool   // Vault holds no login of the user
 
 	Expiry              time.Time // zero if the password is replaced for another reason
 	StatusOKUntil       time.Time // when the status begins to warn; zero if it has a problem already
@@ -59,6 +60,10 @@ func (r ReminderFacts) Advice() Advice {
 	}
 
 	switch {
+	case r.Watched:
+		watched := t.watchedExpiring(r.Expiry, r.ExpiresByPolicyOnly)
+		watched.causes = d.causes
+		return watched.advice()
 	case r.Retirable:
 		d = t.withRetirementRepair(d)
 	case r.CanRotate && r.ApplicationsFollowRotations:

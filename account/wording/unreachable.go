@@ -115,6 +115,10 @@ func checkFailureText(s account.Snapshot, r account.Record) string {
 // InconclusiveCheckText explains why a check that was requested at the given time left a password or the token unverified. It returns "" if
 // Oracle accepted or refused each of them since then. If the check was requested for one side, only that account's password counts.
 func InconclusiveCheckText(s account.Snapshot, side account.Side, since time.Time) string {
+	if s.Integration.Watched {
+		return inconclusiveWatchText(s, since)
+	}
+
 	type part struct {
 		name   string
 		record account.Record

@@ -32,6 +32,10 @@ type Directory struct {
 	Frozen        bool                    `json:"disable_automated_rotation"` // a freeze holds that rotation back
 	Policy        string                  `json:"policy"`                     // empty for the default policy
 
+	Username            string   `json:"username"` // a fusion directory's own user
+	AllowedUsernames    []string `json:"allowed_usernames"`
+	AllowedIntegrations []string `json:"allowed_integrations"`
+
 	// The next fields are set only for an identity domain.
 	ClientID           string                   `json:"client_id"`
 	Users              []account.UserAuditFacts `json:"audit_users"` // the facts about the client secret

@@ -123,6 +123,9 @@ func (s Status) OK() bool { return s.Severity == account.SeverityOK }
 // NeedsNoRepair reports whether the severity is ok, or the only warning asks for the password's date.
 func (s Status) NeedsNoRepair() bool { return s.OK() || s.Reason == account.ReasonExpiryUnknown }
 
+// Watched reports whether the integration is a watched user, which the engine knows only through its identity domain.
+func (s Status) Watched() bool { return s.Access == account.AccessNone }
+
 // Unreadable reports whether storage cannot read the integration or an entry that it needs. Such a status lacks most fields.
 func (s Status) Unreadable() bool { return s.Reason == account.ReasonStorageUnreadable }
 
@@ -182,7 +185,7 @@ func (s Status) DisabledOnPurpose() bool {
 
 // RotationOff reports whether the integration has a password whose scheduled rotation is turned off, as after an import.
 func (s Status) RotationOff() bool {
-	return s.AutoRotate != nil && !*s.AutoRotate && s.Access != account.AccessToken
+	return s.AutoRotate != nil && !*s.AutoRotate && s.Access != account.AccessToken && !s.Watched()
 }
 
 // HeldAt reports whether the lockout guard holds the engine's logins at the given time. Held alone can be stale, because the engine sends

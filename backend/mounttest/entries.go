@@ -61,10 +61,10 @@ func (m *Mount) MarkAsNewerVersion(key string) string {
 	m.T.Helper()
 	var entry map[string]any
 	Must(m.T, json.Unmarshal([]byte(m.Stored()[key]), &entry))
-	if version, known := entry["storage_version"].(float64); !known || version > 4 {
-		m.T.Fatalf("%s has the storage version %v: docs/contributors/design/storage.md and this test speak of 4 at most", key, entry["storage_version"])
+	if version, known := entry["storage_version"].(float64); !known || version > 5 {
+		m.T.Fatalf("%s has the storage version %v: docs/contributors/design/storage.md and this test speak of 5 at most", key, entry["storage_version"])
 	}
-	entry["storage_version"] = 5
+	entry["storage_version"] = 6
 	text, err := json.Marshal(entry)
 	Must(m.T, err)
 	Must(m.T, m.Storage.Put(m.T.Context(), &logical.StorageEntry{Key: key, Value: text}))

@@ -6,6 +6,7 @@
 // and stores it; for signers, package tokens does.
 //
 //	integration.go             Integration.Apply, with the order of its steps
+//	integration_watch.go       watch_only
 //	integration_settings.go    the endpoint, and fields such as labels, modules, policy and the pause
 //	integration_accounts.go    the users and passwords of the current account and the standby
 //	integration_rotation.go    what a write does to a rotation, to earlier passwords and to credential_version

@@ -21,6 +21,7 @@ type Integration struct {
 	StandbyUsername Field[string]
 	StandbyPassword Field[secret.Value]
 	Client          ClientSecretFields
+	WatchOnly       Field[bool]
 
 	RetryAttempts Field[int]
 	Modules       Field[[]string]
@@ -59,7 +60,7 @@ type IntegrationChange struct {
 	HasNewStandbyLogin     bool         // the standby's user or password differs from the stored one
 	RemovesPassword        bool         // the integration keeps only token access
 	SideToRetry            account.Side // the account whose stored password is to be tried again after a refusal, or empty
-	ModulesAssumed         bool         // the write creates the integration without modules, so it gets the default module
+	ModulesAssumed         bool         // the write stores the integration's first login without modules, so it gets the default module
 	FromImportCommand      bool         // the write imports an existing user; a password that Oracle has refused then needs RetryRefused
 	MayTryReplacedPassword bool         // the write may try a password that a rotation has replaced; the operator confirms this with cas
 	IsPodMove              bool         // the write is part of a move, which changes the URL or CA without asking for the passwords again
@@ -93,6 +94,7 @@ func (p Integration) Apply(old store.IntegrationEntry, stored account.Snapshot, 
 	d := p.draft(old, now, random)
 	d.oldSnapshot = stored
 	for _, step := range []func() error{
+		d.checkWatchOnly,
 		d.applyEndpoint,
 		d.applyClient,
 		d.applyUsernameAndPassword,
@@ -105,6 +107,7 @@ func (p Integration) Apply(old store.IntegrationEntry, stored account.Snapshot, 
 		d.applyStandby,
 		d.applySelfManaged,
 		d.applyPasswordOrTokens,
+		d.applyWatchOnly,
 		d.checkClientSecretConflicts,
 		d.applyProxy,
 		d.checkSecretsResent,

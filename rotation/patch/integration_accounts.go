@@ -184,7 +184,7 @@ func (d *integrationDraft) applyPasswordOrTokens() error {
 	name := d.patch.Name
 	removes := d.patch.Password.Null && !d.creates() && !d.old.NoPassword
 	switch {
-	case !e.HasTokens() && (e.NoPassword || removes):
+	case !e.HasTokens() && (e.NoPassword || removes) && !d.watches():
 		return usererror.New(usererror.PasswordNeeded, "an integration needs a password, a signer or a client secret: send one of them")
 	case removes && e.Standby != nil:
 		return usererror.BadRequest("the password of a pair cannot be removed alone: "+

@@ -60,7 +60,7 @@ func (p Integration) checkIfRefusedOption(stored account.Snapshot) error {
 func (p Integration) checkRequired(old store.IntegrationEntry) error {
 	creates := old.ID == ""
 	needsUser := creates && !p.Client.hasAnyRequiredField()
-	needsPassword := needsUser && p.Signer.Value == "" // with a signer or a client secret, the password is optional
+	needsPassword := needsUser && p.Signer.Value == "" && !p.WatchOnly.Value // with tokens the password is optional, and a watched user has none
 	switch {
 	case isCleared(p.Endpoint.URL):
 		return errEmpty("server_url")

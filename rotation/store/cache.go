@@ -196,7 +196,7 @@ func (c *Cache) snapshotOfSide(integration account.Integration, entry Integratio
 		directory := cached.Entry.ToAccount(entry.Directory)
 		integration.DirectoryID = cached.Entry.ID
 		integration.DirectoryKind = cached.Entry.Kind
-		integration.DirectoryAllowlistErr = directory.CheckIntegrationAllowed(integration.Name, integration.Username, entry.ServerURL)
+		integration.DirectoryAllowlistErr = checkDirectoryServes(directory, integration.Name, entry, integration.Username)
 		integration.DirectoryWrongPodErr = directory.CheckAddressAllowed(entry.ServerURL)
 		integration.DirectoryState = cached.Health.StateOf(directory)
 	}

@@ -293,6 +293,7 @@ func (c *Cache) DirectoryStatus(mount, name string, k CachedDirectory, now time.
 	if ownUser.Frozen() {
 		d.FrozenByPolicy = k.Entry.Policy
 	}
+	d.HasWatchedUsers = len(c.NamesWith(func(e IntegrationEntry) bool { return e.Directory == name && e.Watched() })) > 0
 	d.ExpiryUnknown = ownUser.ExpiryUnknown(now)
 	d.HoldsGeneratedPassword = k.Entry.HoldsGeneratedPassword()
 	d.PasswordExpiry = ownUser.DirectoryExpiryTimes(now)

@@ -43,10 +43,10 @@ func (s jsonStorage) get(ctx context.Context, key string, target storedStruct) (
 		return false, fmt.Errorf("read %s from storage: %w", keyDisplayName(key), err)
 	}
 
-	if found := target.storedHeader().StorageVersion; found > storageVersion {
+	if found := target.storedHeader().StorageVersion; found > watchedStorageVersion {
 		return false, fmt.Errorf("read %s from storage: "+
 			"it was written by a later version of the engine (storage version %d, this one knows %d); upgrade the plugin",
-			keyDisplayName(key), found, storageVersion)
+			keyDisplayName(key), found, watchedStorageVersion)
 	}
 
 	migrate(target)
@@ -66,7 +66,7 @@ func (s jsonStorage) put(ctx context.Context, key string, value storedStruct) er
 		return fmt.Errorf("write %s to storage: %w", keyDisplayName(key), bad.err())
 	}
 
-	value.storedHeader().StorageVersion = storageVersion
+	value.storedHeader().StorageVersion = storageVersionOf(value)
 	entry, err := logical.StorageEntryJSON(key, value)
 	if err != nil {
 		return fmt.Errorf("encode %s for storage: %w", keyDisplayName(key), err)

@@ -89,9 +89,9 @@ func (e IntegrationEntry) stillHas(user account.FormerUser) bool {
 }
 
 // PasswordResetCoversOwnUser reports whether invalidating the integration's old passwords includes its own user, besides its former users.
-// That is so if the integration has no password. One with a client secret must also have held the user's password before.
+// That is so if the integration has only tokens. One with a client secret must also have held the user's password before.
 func (e IntegrationEntry) PasswordResetCoversOwnUser() bool {
-	return e.NoPassword && (e.Client == nil || e.PasswordRetired())
+	return e.NoPassword && !e.Watched() && (e.Client == nil || e.PasswordRetired())
 }
 
 // RemoveFormerUser removes the named user from the former users. If the name is instead that of the integration's own user, and the

@@ -86,7 +86,7 @@ func TestHistoryOfNewerVersionIsNotOverwritten(t *testing.T) {
 	m.Write()
 	m.AddEvents(2*account.MaxRecentEvents - 1)
 	history := m.Entry("history/gl")
-	history["storage_version"] = 5
+	history["storage_version"] = 6
 	m.PutEntry("history/gl", history)
 
 	before := m.Stored()["history/gl"]

@@ -14,8 +14,20 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// storageVersion is the format in which every entry is written. Entries of earlier formats open too, and those of later ones are refused.
-const storageVersion = 4
+// The formats in which entries are written. Entries of earlier formats open too, and those of later ones are refused.
+const (
+	storageVersion = 4
+	// watchedStorageVersion is only for watched users, because an earlier engine would take them for integrations with tokens.
+	watchedStorageVersion = 5
+)
+
+// storageVersionOf returns the format in which an entry is written.
+func storageVersionOf(entry storedStruct) int {
+	if e, ok := entry.(*IntegrationEntry); ok && e.Watched() {
+		return watchedStorageVersion
+	}
+	return storageVersion
+}
 
 // The keys and key prefixes of the mount's storage. The list is complete.
 const (
@@ -216,6 +228,9 @@ func (e IntegrationEntry) withoutSecretsOrAudit() IntegrationEntry {
 	return e
 }
 
+// Watched reports whether the integration is a watched user, which has neither a password nor tokens.
+func (e IntegrationEntry) Watched() bool { return e.NoPassword && !e.HasTokens() }
+
 // Login returns the stored user name and password.
 func (e IntegrationEntry) Login() oracle.Login {
 	return oracle.Login{Username: e.Username, Password: e.Password.Value}
@@ -255,6 +270,7 @@ func (e IntegrationEntry) ToAccount(name string) account.Integration {
 		ServerURL:          e.ServerURL,
 		Username:           e.Username,
 		NoPassword:         e.NoPassword,
+		Watched:            e.Watched(),
 		Client:             e.Client.toAccount(),
 		CredentialStoredAt: e.CredentialStoredAt,
 		Modules:            e.Modules,

@@ -2,6 +2,7 @@ package store
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -49,15 +50,50 @@ func CheckIntegration(c *Cache, name string, old, next IntegrationEntry) error {
 		if err := directory.CheckIntegrationAllowed(name, login.Username, next.ServerURL); hasDirectory && err != nil {
 			lacking := directory.MissingAllowlistEntries(name, usernames, next.ServerURL)
 			if other := namesakeInDirectory(c, name, next); other != "" && len(lacking.ServerHosts) > 0 {
-				// Offer no command that allows this host, because a rotation here would then end the other integration's password.
-				return usererror.New(usererror.NotPermitted, "directory: it does not serve this host, and would take this user for that of "+
-					"integration %q on another pod: name this pod's own directory", other)
+				return errNamesake(other)
 			}
 			return refuse(DirectoryRef(next.Directory), cached.Entry, lacking, err)
 		}
 	}
 
 	return nil
+}
+
+// checkDirectoryServes returns an error if the directory may not be used for one user of the named integration.
+func checkDirectoryServes(directory account.Directory, name string, entry IntegrationEntry, username string) error {
+	if err := directory.CheckIntegrationAllowed(name, username, entry.ServerURL); err != nil || !entry.Watched() {
+		return err
+	}
+	return directory.CheckMayWatch(entry.ServerURL)
+}
+
+// CheckMayWatch returns an error if a write would store a watched user whom its directory cannot judge. Set isMove for the move of a pod,
+// which adds the new address to the pods of a directory that has any; see AddPodToDirectory.
+func CheckMayWatch(c *Cache, name string, old, next IntegrationEntry, isMove bool) error {
+	cached, found := c.Directory(next.Directory)
+	if !next.Watched() || !found || (next.Disabled && OnlyDisables(&old, &next)) {
+		return nil
+	}
+
+	directory := cached.Entry.ToAccount(next.Directory)
+	switch err := directory.CheckMayWatch(next.ServerURL); {
+	case err == nil, isMove && len(directory.BoundPodURLs) > 0 && directory.BelongsToPod(old.ServerURL):
+		return nil
+	case errors.Is(err, account.ErrCannotWatch):
+		return usererror.BadRequest("directory: %v", err)
+	case !isMove && namesakeInDirectory(c, name, next) != "":
+		return errNamesake(namesakeInDirectory(c, name, next))
+	default:
+		lacking := account.Allowlists{ServerHosts: []string{oracle.Host(next.ServerURL)}}
+		return usererror.New(usererror.NotPermitted, "directory: %v%s", err, extendAllowlistAdvice(DirectoryRef(next.Directory), cached.Entry, lacking, old))
+	}
+}
+
+// errNamesake returns the error for a user whom a directory would take for that of another integration. It offers no command that allows
+// the host, because the directory would then show the other user's state, and a rotation would end the other user's password.
+func errNamesake(other string) error {
+	return usererror.New(usererror.NotPermitted, "directory: it does not serve this host, and would take this user for that of "+
+		"integration %q on another pod: name this pod's own directory", other)
 }
 
 // namesakeInDirectory returns another integration that has the directory of entry and one of its user names, or "" if there is none.
@@ -171,7 +207,7 @@ func (c *Cache) EntriesDeniedByDirectory(name string) []string {
 	integrations := slices.DeleteFunc(c.integrationsUsingDirectory(name), func(integration string) bool {
 		entry, _ := c.EntryOf(integration)
 		return !slices.ContainsFunc(entry.Logins(), func(l LoginWithFieldNames) bool {
-			return directory.CheckIntegrationAllowed(integration, l.Username, entry.ServerURL) != nil
+			return checkDirectoryServes(directory, integration, entry, l.Username) != nil
 		})
 	})
 	return append(integrations, Labels(c.Find(func(entry Entry) bool {

@@ -11,8 +11,8 @@ import (
 type SignerOrDirectory interface {
 	Entry
 	Allowlists() account.Allowlists
-	// permission returns what the signer or directory may do for a user of the named integration on a pod.
-	permission(integration, username, serverURL string) permissionLevel
+	// permission returns what the signer or directory may do for one user of the named integration.
+	permission(name string, entry IntegrationEntry, username string) permissionLevel
 }
 
 // A permissionLevel is the degree to which a signer or directory may serve an account. A higher value allows more.
@@ -37,16 +37,16 @@ func allowlistPermissionLevel(listErr, addressErr error) permissionLevel {
 // Allowlists returns the signer's allowed_* fields.
 func (e SignerEntry) Allowlists() account.Allowlists { return e.Signer.Allowlists() }
 
-func (e SignerEntry) permission(integration, username, serverURL string) permissionLevel {
-	return allowlistPermissionLevel(e.Signer.CheckIntegrationAllowed(integration, username, serverURL), e.Signer.CheckAddressAllowed(serverURL))
+func (e SignerEntry) permission(name string, entry IntegrationEntry, username string) permissionLevel {
+	return allowlistPermissionLevel(e.Signer.CheckIntegrationAllowed(name, username, entry.ServerURL), e.Signer.CheckAddressAllowed(entry.ServerURL))
 }
 
 // Allowlists returns the directory's allowed_* fields.
 func (e DirectoryEntry) Allowlists() account.Allowlists { return e.ToAccount("").Allowlists() }
 
-func (e DirectoryEntry) permission(integration, username, serverURL string) permissionLevel {
+func (e DirectoryEntry) permission(name string, entry IntegrationEntry, username string) permissionLevel {
 	directory := e.ToAccount("")
-	return allowlistPermissionLevel(directory.CheckIntegrationAllowed(integration, username, serverURL), directory.CheckAddressAllowed(serverURL))
+	return allowlistPermissionLevel(checkDirectoryServes(directory, name, entry, username), directory.CheckAddressAllowed(entry.ServerURL))
 }
 
 // CheckCrossPodOverwrite returns an error if a write would overwrite a signer or directory that is in use with one meant for another pod,
@@ -78,7 +78,7 @@ func (c *Cache) integrationsPermittedMoreBy(granter, other SignerOrDirectory, na
 	return slices.DeleteFunc(names, func(name string) bool {
 		entry, _ := c.EntryOf(name)
 		return !slices.ContainsFunc(entry.Logins(), func(login LoginWithFieldNames) bool {
-			return granter.permission(name, login.Username, entry.ServerURL) > other.permission(name, login.Username, entry.ServerURL)
+			return granter.permission(name, entry, login.Username) > other.permission(name, entry, login.Username)
 		})
 	})
 }

@@ -140,7 +140,7 @@ func isTokenRefusal(err error) bool {
 }
 
 // usersToTry returns the users with which the signer's keys can be tested. Users who recently got a token come first, and users
-// who were recently refused come last. Wildcard patterns in AllowedUsernames are skipped.
+// who were recently refused come last. Wildcard patterns in AllowedUsernames are skipped, and so are watched users.
 func (t *multiKeyTokenTrial) usersToTry(mount *store.Cache, signerName string) []string {
 	var users []string
 	last := map[string]lastRequestResult{}
@@ -153,7 +153,7 @@ func (t *multiKeyTokenTrial) usersToTry(mount *store.Cache, signerName string) [
 	}
 
 	// List the users of the signer's own integrations first, and then the users of other integrations that the signer may serve.
-	others := mount.NamesWith(func(e store.IntegrationEntry) bool { return e.Signer != signerName })
+	others := mount.NamesWith(func(e store.IntegrationEntry) bool { return e.Signer != signerName && !e.Watched() })
 	for _, name := range append(mount.IntegrationsUsingSigner(signerName), others...) {
 		cached, found := mount.Integration(name)
 		if !found || store.CheckSignerServes(t.signer.Signer, name, cached.Entry, cached.Entry.Username) != nil {
@@ -166,8 +166,11 @@ func (t *multiKeyTokenTrial) usersToTry(mount *store.Cache, signerName string) [
 		t.ledgersByUsername[cached.Entry.Username] = mount.LedgerOf(cached.Entry.Account())
 	}
 
+	isWatched := func(username string) bool {
+		return len(mount.NamesWith(func(e store.IntegrationEntry) bool { return e.Watched() && store.HasUser(e, username) })) > 0
+	}
 	for _, pattern := range t.signer.Signer.AllowedUsernames {
-		if !strings.Contains(pattern, "*") {
+		if !strings.Contains(pattern, "*") && !isWatched(pattern) {
 			add(pattern, nil)
 		}
 	}
