@@ -15,13 +15,13 @@ const (
 	// the signer's certificate has expired, the directory shows an expired password, or Oracle rejects a password past its maximum age
 	StateExpired State = "expired"
 
-	StateRejected    State = "rejected"    // Oracle rejects the login
+	StateRejected    State = "rejected"    // Oracle rejects the login, or a watched user is deleted
 	StateUnverified  State = "unverified"  // a new password was sent to Oracle, but no login has verified it yet
 	StateUnreachable State = "unreachable" // Oracle gave no usable response, so the password could not be verified
 	StateLimited     State = "limited"     // the login works, but a selected module is forbidden, missing or returns an error
-	StateExpiring    State = "expiring"    // the login works, but the password is near or past its expiry, or the signer's certificate expires soon
-	StateOK          State = "ok"          // the login works, and every selected module responds
-	StateUnchecked   State = "unchecked"   // this password is not verified, the results of checks cannot be stored, or an entry cannot be read
+	StateExpiring    State = "expiring"    // the password is near or past its expiry, or the signer's certificate expires soon
+	StateOK          State = "ok"          // the login works, and every selected module responds; or a watched user shows no problem
+	StateUnchecked   State = "unchecked"   // this password is not verified, a watched user cannot be seen, or storage fails
 	StatePaused      State = "paused"      // an operator paused the checks until a date; critical states are still shown, except an unreachable pod
 )
 
@@ -34,7 +34,8 @@ func States() []State {
 	}
 }
 
-// LoginWorks reports whether an integration has this state only if Oracle accepted its last login.
+// LoginWorks reports whether an integration has this state only if Oracle accepted its last login. That does not hold for a
+// watched user, whose login is never tested.
 func (s State) LoginWorks() bool { return s == StateOK || s == StateLimited || s == StateExpiring }
 
 // StateConfidence is how certain the engine is of an integration's state.
@@ -58,7 +59,7 @@ const (
 	ReasonWatched             Reason = "watched"                // the identity domain shows no problem of a watched user, whose login is not tested
 	ReasonNeverChecked        Reason = "never_checked"          // no check has verified this password, or seen this watched user; critical past a password's expiry
 	ReasonExpiring            Reason = "password_expiring"      // the password expires within expiry_warning
-	ReasonPastExpiry          Reason = "password_past_expiry"   // the password is past its expiry date, but still works
+	ReasonPastExpiry          Reason = "password_past_expiry"   // the password is past its expiry date, but Oracle has not ended it yet
 	ReasonPastMaxAge          Reason = "password_past_max_age"  // the password is older than password_max_age, but the identity domain sets no expiry
 	ReasonExpiryUnknown       Reason = "expiry_unknown"         // the login works, but the password was stored without its date, and may expire any day
 	ReasonLoginRefusedPastAge Reason = "login_refused_past_age" // Oracle returns 401, and the password is older than password_max_age
