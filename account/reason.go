@@ -57,7 +57,7 @@ const (
 	ReasonNoRows              Reason = "no_rows"                // the login works, but no selected module returns a row
 	ReasonLoginOnly           Reason = "login_only"             // the login works, and modules=none asks for no more
 	ReasonWatched             Reason = "watched"                // the identity domain shows no problem of a watched user, whose login is not tested
-	ReasonNeverChecked        Reason = "never_checked"          // no check has verified this password, or seen this watched user; critical past a password's expiry
+	ReasonNeverChecked        Reason = "never_checked"          // no check has verified this password (critical once it expires), or seen this watched user
 	ReasonExpiring            Reason = "password_expiring"      // the password expires within expiry_warning
 	ReasonPastExpiry          Reason = "password_past_expiry"   // the password is past its expiry date, but Oracle has not ended it yet
 	ReasonPastMaxAge          Reason = "password_past_max_age"  // the password is older than password_max_age, but the identity domain sets no expiry

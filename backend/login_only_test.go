@@ -110,7 +110,8 @@ func TestOnlyImportDropsForbiddenDefaultModule(t *testing.T) {
 
 			// A stored module stays strict.
 			mounttest.Must(t, m.Sim.Pod().SetPrivilege(mounttest.User, oraclesim.GeneralLedger, oraclesim.AccessDenied))
-			m.CheckAndAssert("without the privilege", map[string]any{"reason": map[string]string{"none": "login_only", "GL": "all_modules_forbidden"}[tt.modules]})
+			reasons := map[string]string{"none": "login_only", "GL": "all_modules_forbidden"}
+			m.CheckAndAssert("without the privilege", map[string]any{"reason": reasons[tt.modules]})
 		})
 	}
 }

@@ -106,6 +106,24 @@ adopt. Each logs in once, and changes nothing if Oracle rejects the password.
 	}
 }
 
+// checkReconcilable returns an error if the integration has no login to which the action could apply.
+func checkReconcilable(s account.Snapshot, action string) error {
+	name := s.Integration.Name
+	switch {
+	case s.Integration.Watched && s.Unreadable == nil: // a release repairs a damaged count of failed logins, and then sends no login
+		return errWatched(name)
+	case action == actionRelease:
+		return nil
+	case s.TokenLoginKind() == account.LoginByClientSecret:
+		return usererror.New(usererror.NoPassword,
+			"this integration has a client secret: to store a new one, run `vault patch MOUNT/integrations/%s client_secret=@FILE`", name)
+	case s.Integration.NoPassword:
+		return usererror.New(usererror.NoPassword,
+			"this integration has no password to reconcile: to give it one again, run `vault patch MOUNT/integrations/%s password=@FILE`", name)
+	}
+	return nil
+}
+
 // reconcile releases a hold on an account's logins, or stores the password that an operator names as valid.
 func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response, error) {
 	action := get(req.fields, "action", "")
@@ -121,11 +139,10 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 	if !found {
 		return nil, usererror.UnknownIntegration(req.name)
 	}
-	// A release is the repair of a damaged count of failed logins. For a watched user, it sends no login.
-	repairsLedger := snapshot.Unreadable != nil && action == actionRelease
-	if snapshot.Integration.Watched && !repairsLedger {
-		return nil, errWatched(req.name)
+	if err := checkReconcilable(snapshot, action); err != nil {
+		return nil, err
 	}
+
 	reconciled := snapshot
 	if side == account.SideStandby {
 		if snapshot.Standby == nil {
@@ -154,15 +171,6 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 	}
 
 	// The actions other than release name the valid password, which the engine tests with one login.
-	if snapshot.TokenLoginKind() == account.LoginByClientSecret {
-		return nil, usererror.New(usererror.NoPassword,
-			"this integration has a client secret: to store a new one, run `vault patch MOUNT/integrations/%s client_secret=@FILE`", req.name)
-	}
-	if snapshot.Integration.NoPassword {
-		return nil, usererror.New(usererror.NoPassword,
-			"this integration has no password to reconcile: to give it one again, run `vault patch MOUNT/integrations/%s password=@FILE`", req.name)
-	}
-
 	owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: req.name}
 	options, err := parseReconcileOptions(req.fields, owner, side)
 	if err != nil {

@@ -125,7 +125,8 @@ func TestWatchedUserExpiresByItsDomainsDate(t *testing.T) {
 
 		mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Vendors-Horse-2"))
 		m.Advance(2 * time.Minute)
-		mounttest.AssertFields(t, "with a new password", assertWatchedReason(m, "with a new password", account.ReasonWatched), map[string]any{"days_until_expiry": 29})
+		status = assertWatchedReason(m, "with a new password", account.ReasonWatched)
+		mounttest.AssertFields(t, "with a new password", status, map[string]any{"days_until_expiry": 29})
 
 		if audit := fmt.Sprint(m.Read("audit")); !strings.Contains(audit, string(account.AuditSetElsewhere)) {
 			t.Errorf("the audit record lacks the new password: %s", audit)

@@ -23,7 +23,7 @@ func (e *Engine) checkWatched(ctx context.Context, req CheckRequest, s account.S
 	attempt := e.directories.lookupAttempt(s.Integration, s.Policy)
 	attempt.Permit = req.Permit
 	if attempt.takePermit(ctx) != nil {
-		return lockout.Decision{Denial: lockout.DenyInFlight, Until: clock.Now()}, nil //nolint:nilerr // the check stays due
+		return lockout.Decision{Denial: lockout.DenyInFlight, Until: clock.Now()}, nil // the check stays due
 	}
 
 	lookup := attempt.Lookup

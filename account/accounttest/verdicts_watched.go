@@ -33,8 +33,10 @@ var watchedVerdicts = map[string]VerdictCase{
 	"watched, with two attempts left":   {[]Change{Watched(Counted(3))}, account.Day, "ok", "warning", "foreign_failed_logins", "confirmed"},
 	"watched, and expiring":             {[]Change{Watched(Counted(0))}, 85 * account.Day, "expiring", "warning", "password_expiring", "inferred"},
 	"watched, and past its expiry":      {[]Change{Watched(Counted(0))}, 91 * account.Day, "expiring", "critical", "password_past_expiry", "inferred"},
-	"watched, and deleted":              {[]Change{Watched(oracle.UserStatus{Found: oracle.No})}, account.Day, "rejected", "critical", "no_such_user", "confirmed"},
-	"watched, without an answer":        {[]Change{Watched(Counted(0)), lookupUnanswered}, account.Day, "unchecked", "unknown", "never_checked", "none"},
+	"watched, and deleted": {
+		[]Change{Watched(oracle.UserStatus{Found: oracle.No})}, account.Day, "rejected", "critical", "no_such_user", "confirmed",
+	},
+	"watched, without an answer": {[]Change{Watched(Counted(0)), lookupUnanswered}, account.Day, "unchecked", "unknown", "never_checked", "none"},
 	"watched, and locked before the domain fell silent": {
 		[]Change{Watched(LockedView()), lookupUnanswered}, account.Day, "locked", "critical", "account_locked", "confirmed",
 	},
