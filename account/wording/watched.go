@@ -135,7 +135,7 @@ func (t messageInput) watchedExpiring(expiry time.Time, onlyMaxAge bool) diagnos
 	if onlyMaxAge {
 		return d.withEffect(watchedNoEffect)
 	}
-	return d.withEffect("Applications will lose access.")
+	return d.withEffect("Applications lose access if the password expires.")
 }
 
 // inconclusiveWatchText says why a check that began at the given time has not seen a watched user, or returns "".
