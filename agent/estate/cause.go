@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 // This file decides when the problems of several integrations on a pod have one cause, for every output and receiver. Checks are spread
@@ -30,6 +31,10 @@ func MayShareCause(state account.State, reason account.Reason) bool {
 	return rejectedOrLimited ||
 		reason == account.ReasonLoginUnanswered || reason == account.ReasonRotationStopped || reason == account.ReasonClientSecretOld
 }
+
+// MayShareCause reports whether a fault of the pod can cause the problem. It cannot for a watched user, whose state comes from the identity
+// domain alone.
+func (k ProblemKey) MayShareCause() bool { return !k.Watched && MayShareCause(k.State, k.Reason) }
 
 // A Symptom holds the facts about an integration's problem that decide its cause and the advice for its pod.
 type Symptom struct {
@@ -69,12 +74,25 @@ type ProblemKey struct {
 	Severity        account.Severity
 	Reason          account.Reason
 	RotationFailure account.RotationFailure // why scheduled rotations fail, if that is the problem
+	Watched         bool                    // a watched user needs other advice than an integration with a login
+	LockReason      oracle.LockReason       // why a watched user is locked, because a group's advice names the cause of only one lock
+}
+
+func (s Status) problemKey() ProblemKey {
+	key := ProblemKey{Mount: s.Mount, ServerURL: s.ServerURL, State: s.State, Severity: s.Severity, Reason: s.Reason, Watched: s.Watched()}
+	if s.Reason == account.ReasonRotationStopped {
+		key.RotationFailure = s.RotationFailure()
+	}
+	if s.Watched() && s.Reason == account.ReasonLocked {
+		key.LockReason = s.DirectoryView.LockReason
+	}
+	return key
 }
 
 // Symptom returns the facts about the integration's problem.
 func (s Status) Symptom() Symptom {
 	symptom := Symptom{
-		ProblemKey:               ProblemKey{Mount: s.Mount, ServerURL: s.ServerURL, State: s.State, Severity: s.Severity, Reason: s.Reason},
+		ProblemKey:               s.problemKey(),
 		IntegrationName:          s.Name,
 		Username:                 s.Username,
 		RefusedAfterRelease:      s.RefusedAfterRelease,
@@ -86,9 +104,6 @@ func (s Status) Symptom() Symptom {
 	}
 	if s.refusedWithNoRetry() {
 		symptom.PasswordRefusedAt = orZero(s.LastCheck)
-	}
-	if s.Reason == account.ReasonRotationStopped {
-		symptom.RotationFailure = s.RotationFailure()
 	}
 	if s.State != account.StateOK {
 		symptom.Began = orZero(s.StateSince)
@@ -134,7 +149,7 @@ func (c CausesByIntegration) Of(mount, name string) Cause { return c[[2]string{m
 func CausesIn(statuses []Status) CausesByIntegration {
 	var symptoms []Symptom
 	for _, s := range statuses {
-		if MayShareCause(s.State, s.Reason) && s.ServerURL != "" {
+		if s.problemKey().MayShareCause() && s.ServerURL != "" {
 			symptoms = append(symptoms, s.Symptom())
 		}
 	}

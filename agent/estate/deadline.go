@@ -12,6 +12,13 @@ import (
 // DeadlineWarningPeriod is how long before password_end_date people are warned of it. The Prometheus rules use the same value.
 const DeadlineWarningPeriod = 60 * account.Day
 
+// WatchedDeadlineAdvice is the advice about the deadline for watched users. A signer would not help the holder of the password, who does
+// not read Vault.
+const WatchedDeadlineAdvice = "Whoever holds the password of a watched user must move to OAuth tokens."
+
+// AfterWatchedMoveAdvice follows WatchedDeadlineAdvice. It says how the warning about a watched user ends.
+const AfterWatchedMoveAdvice = "Vault cannot see that move, so delete the integration afterwards."
+
 // DateLayout formats the deadline, and the dates that people compare with it.
 const DateLayout = "2 January 2006"
 
@@ -22,34 +29,34 @@ type PasswordLoginDeadline struct {
 	// NeedsPasswordCount is the number of integrations with this deadline that still need a password. The notification about the deadline
 	// counts the same way.
 	NeedsPasswordCount int
+	// WatchedCount is how many of those are watched users.
+	WatchedCount int
 }
 
 // Deadlines returns a deadline for each date that the mounts have, the earliest first.
 func Deadlines(mounts []Mount) []PasswordLoginDeadline {
-	needed := map[time.Time]int{}
-	paths := map[time.Time][]string{}
+	byEnd := map[time.Time]PasswordLoginDeadline{}
 	for _, m := range mounts {
 		if m.PasswordLoginDeadline == nil {
 			continue
 		}
 
-		n := 0
+		end := m.PasswordLoginDeadline.UTC()
+		d := byEnd[end]
+		d.End = end
+		d.Mounts = append(d.Mounts, m.Path)
 		for i := range m.Statuses {
 			if m.Statuses[i].AppsMayNeedPassword() {
-				n++
+				d.NeedsPasswordCount++
+			}
+			if m.Statuses[i].Watched() {
+				d.WatchedCount++
 			}
 		}
-
-		end := m.PasswordLoginDeadline.UTC()
-		needed[end] += n
-		paths[end] = append(paths[end], m.Path)
+		byEnd[end] = d
 	}
 
-	var deadlines []PasswordLoginDeadline
-	for _, end := range slices.SortedFunc(maps.Keys(needed), time.Time.Compare) {
-		deadlines = append(deadlines, PasswordLoginDeadline{End: end, Mounts: paths[end], NeedsPasswordCount: needed[end]})
-	}
-	return deadlines
+	return slices.SortedFunc(maps.Values(byEnd), func(a, z PasswordLoginDeadline) int { return a.End.Compare(z.End) })
 }
 
 // Urgent reports whether the deadline is near or past, and a password is still needed.

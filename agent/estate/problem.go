@@ -36,7 +36,7 @@ func groupIntoProblems(statuses []Status, causes CausesByIntegration) []Problem 
 			break // the rest are ok too
 		}
 
-		key := problemKey{kind: s.Symptom().ProblemKey, directoryExpiring: s.DirectoryExpiring}
+		key := problemKey{kind: s.problemKey(), directoryExpiring: s.DirectoryExpiring}
 		if cause := causes.Of(s.Mount, s.Name); cause != nil {
 			key.cause = cause[0].IntegrationName
 		}

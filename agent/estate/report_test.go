@@ -99,7 +99,7 @@ func TestReadReport(t *testing.T) {
 
 	directory := estate.Directory{
 		Mount: "team/oracle-financials", Name: "idm", Type: "fusion", URL: "https://pod.example.com", State: "ok", RotationPhase: "idle",
-		Raw: got.Directories[0].Raw,
+		AllowedUsernames: []string{"API_*"}, Raw: got.Directories[0].Raw,
 	}
 	if diff := cmp.Diff([]estate.Directory{directory}, got.Directories); diff != "" {
 		t.Errorf("directories (-want +got):\n%s", diff)

@@ -9,6 +9,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 // Status is the status of an integration, as returned by the status and report paths.
@@ -212,10 +213,11 @@ type PasswordRules struct {
 
 // DirectoryUserStatus is a part of the directory's last report about a user.
 type DirectoryUserStatus struct {
-	Expired    bool     `json:"expired"`
-	MustChange bool     `json:"must_change"`
-	Locked     bool     `json:"locked"`
-	Roles      []string `json:"roles"`
+	Expired    bool              `json:"expired"`
+	MustChange bool              `json:"must_change"`
+	Locked     bool              `json:"locked"`
+	LockReason oracle.LockReason `json:"lock_reason"`
+	Roles      []string          `json:"roles"`
 }
 
 // RolesChange is a change of a user's roles in Oracle.

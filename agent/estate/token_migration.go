@@ -68,6 +68,7 @@ type MigrationStep string
 // The steps, in their order.
 const (
 	StepEnable  MigrationStep = "enable"        // the integration is disabled in Vault
+	StepHolder  MigrationStep = "holder"        // the user is only watched, so whoever holds its password must move to tokens
 	StepSigner  MigrationStep = "signer"        // the integration needs a signer or a client secret
 	StepToken   MigrationStep = "token"         // the integration's token does not work
 	StepVerify  MigrationStep = "verify"        // no check has tested the token yet, or the pod is unreachable
@@ -80,12 +81,14 @@ const (
 
 // MigrationSteps lists every step.
 func MigrationSteps() []MigrationStep {
-	return []MigrationStep{StepEnable, StepSigner, StepToken, StepVerify, StepReaders, StepMove, StepWait, StepRemove, StepDone}
+	return []MigrationStep{StepEnable, StepHolder, StepSigner, StepToken, StepVerify, StepReaders, StepMove, StepWait, StepRemove, StepDone}
 }
 
 // NextMigrationStep returns the next step in the integration's migration to tokens.
 func (s Status) NextMigrationStep() MigrationStep {
 	switch {
+	case s.Watched():
+		return StepHolder
 	case s.Disabled:
 		return StepEnable
 	case s.Token == nil:

@@ -25,6 +25,7 @@ func TestNextStep(t *testing.T) {
 		status estate.Status
 		want   estate.MigrationStep
 	}{
+		"watched":                             {estate.Status{Access: account.AccessNone}, estate.StepHolder},
 		"no signer":                           {estate.Status{Access: account.AccessPassword}, estate.StepSigner},
 		"a token that was never tried":        {both(&estate.TokenAccessStatus{Signer: "fin"}, account.RetirementNeedsTokens), estate.StepVerify},
 		"a token that is refused":             {both(refused, account.RetirementNeedsTokens), estate.StepToken},

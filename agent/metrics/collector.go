@@ -180,6 +180,9 @@ func (s scrape) emitIntegration(mount, name string, status estate.Status) {
 	if status.Access != account.AccessToken {
 		s.emitTimestamp(s.descs.passwordRead, status.Usage.LastRead, mount, name)
 	}
+	if status.Watched() {
+		s.emitGauge(s.descs.watched, 1, mount, name, status.Directory)
+	}
 	if status.AppsMayNeedPassword() {
 		s.emitGauge(s.descs.needsPassword, 1, mount, name)
 	}

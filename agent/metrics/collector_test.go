@@ -160,6 +160,7 @@ func TestScrapeHasEverySeries(t *testing.T) {
 		"credential_needs_password{mount=team/m,name=gl.prod}":                                  "1",
 		"credentials{access=password,mount=team/m}":                                             "0",
 		"credentials{access=token,mount=team/m}":                                                "0",
+		"credentials{access=none,mount=team/m}":                                                 "0",
 		"credentials{access=both,mount=team/m}":                                                 "1",
 		"password_end_timestamp_seconds{mount=team/m}":                                          "8",
 		"signer_certificate_expiry_timestamp_seconds{mount=team/m,signer=fin}":                  "2000",

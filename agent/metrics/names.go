@@ -20,6 +20,8 @@ type descs struct {
 
 	severity, signerSeverity, expiryUnknown, maxAgeUnenforced, rotationFailed, plannedChangeSince, directoryExpiring, directoryExpiry *family
 
+	watched *family
+
 	integrationsByAccess, passwordLoginDeadline, passwordRead, needsPassword, signerState, certificateExpiry, certificateWarnFrom, secretExpiry *family
 
 	sweepLag, sourceUp, notifications, notificationsPending, notificationsPendingSince, sentLogStored, vaultTokenExpiry, configReloadOK, build *family
@@ -34,7 +36,7 @@ func newDescs() descs {
 		severity: newFamily("credential_severity",
 			"1 for the severity that the engine reports for the integration. Other severities have no series.", "mount", "name", "severity"),
 		expiry: newFamily("credential_password_expiry_timestamp_seconds",
-			"Latest possible expiry time of the stored password. No series if it never expires or its entry cannot be read.", "mount", "name"),
+			"Latest possible expiry time of the password. No series if it never expires or its entry cannot be read.", "mount", "name"),
 		expiryUnknown: newFamily("credential_password_expiry_unknown",
 			"1 if the password has had no date for a day, so that it can expire on any day until its expiry time. No series otherwise.", "mount", "name"),
 		maxAgeUnenforced: newFamily("credential_max_age_unenforced",
@@ -42,7 +44,7 @@ func newDescs() descs {
 		lastCheck: newFamily("credential_last_check_timestamp_seconds",
 			"Time of the last check. No series before the first check.", "mount", "name"),
 		lastSuccess: newFamily("credential_last_success_timestamp_seconds",
-			"Time of the last successful login with the stored password. No series before it.", "mount", "name"),
+			"Time of the last successful login with the stored password. No series before it, or for a watched user.", "mount", "name"),
 		nextCheck: newFamily("credential_next_check_timestamp_seconds",
 			"Time of the next scheduled check. No series while the engine waits for an operator.", "mount", "name"),
 		lastRotation: newFamily("credential_last_rotation_timestamp_seconds",
@@ -55,6 +57,8 @@ func newDescs() descs {
 			"Time since which the integration has been disabled, while it is also paused, as during change-password. No series otherwise.", "mount", "name"),
 		directoryExpiring: newFamily("credential_directory_expiring",
 			"1 if the expiry of its directory's own password explains the integration's warning. No series otherwise.", "mount", "name"),
+		watched: newFamily("credential_watched",
+			"1 for a watched user, which the engine sees only through this directory and never logs in as. No series otherwise.", "mount", "name", "directory"),
 		held: newFamily("credential_held",
 			"1 while the lockout guard holds the engine's logins.", "mount", "name"),
 		moduleAccessible: newFamily("credential_module_accessible",
@@ -64,13 +68,13 @@ func newDescs() descs {
 		directoryExpiry: newFamily("directory_password_expiry_timestamp_seconds",
 			"Expiry time of a fusion directory's own password. No series while a rotation will prevent it, until the last day.", "mount", "directory"),
 		integrationsByAccess: newFamily("credentials",
-			"Number of integrations that applications access with a password, with a token, or with both.", "mount", "access"),
+			"Number of integrations whose access is password, token, both, or none for watched users.", "mount", "access"),
 		passwordLoginDeadline: newFamily("password_end_timestamp_seconds",
 			"Deadline for the move to tokens, from the mount's config. No series if no date is set.", "mount"),
 		passwordRead: newFamily("credential_password_last_read_timestamp_seconds",
 			"Time of the last read of the password, updated with each check. No series if no read is known or there is no password.", "mount", "name"),
 		needsPassword: newFamily("credential_needs_password",
-			"1 if a password is stored, unless applications have read only tokens for 35 days. No series otherwise.", "mount", "name"),
+			"1 for a watched user, and if a password is stored, unless applications have read only tokens for 35 days. No series otherwise.", "mount", "name"),
 		signerState: newFamily("signer_state",
 			"1 for the current state of the signer, 0 for all others. All are 0 if the agent does not know the state.", "mount", "signer", "state"),
 		signerSeverity: newFamily("signer_severity",
@@ -107,7 +111,7 @@ func (d descs) all() []*family {
 	return []*family{
 		d.state, d.reason, d.expiry, d.lastCheck, d.lastSuccess, d.nextCheck, d.lastRotation, d.rotationDue, d.held, d.moduleAccessible, d.directoryState,
 		d.severity, d.signerSeverity, d.expiryUnknown, d.maxAgeUnenforced, d.rotationFailed, d.plannedChangeSince, d.directoryExpiring, d.directoryExpiry,
-		d.integrationsByAccess, d.passwordLoginDeadline, d.passwordRead, d.needsPassword,
+		d.integrationsByAccess, d.passwordLoginDeadline, d.passwordRead, d.needsPassword, d.watched,
 		d.signerState, d.certificateExpiry, d.certificateWarnFrom, d.secretExpiry,
 		d.sweepLag, d.sourceUp, d.notifications, d.notificationsPending, d.notificationsPendingSince,
 		d.sentLogStored, d.vaultTokenExpiry, d.configReloadOK, d.build,

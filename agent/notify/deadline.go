@@ -7,6 +7,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 // This file announces a mount's password_end_date, with a list of the integrations that still need a password.
@@ -49,12 +50,30 @@ func (f *Findings) addDeadline(mount estate.Mount, now time.Time) {
 		Mount:    mount.Path,
 		Title:    f.mountTitle(mount.Path, "password logins may end on "+displayDateText(end)),
 		Since:    begins,
-		Text: "Applications that log in by password may lose access on " + displayDateText(end) + ", the unconfirmed deadline for tokens. " +
-			"Give these integrations a signer and let their applications read tokens, or give connectors a client secret. " +
-			"Then remove the passwords. " +
-			"An administrator can change or clear password_end_date in the mount's config.",
 	}
 	f.Incidents = append(f.Incidents, incident.withListMembers(members))
+}
+
+// deadlineText returns the text of the list for the deadline end. The advice depends on which members are watched users.
+func deadlineText(end time.Time, members []Member) string {
+	const forStored = "a signer and let their applications read tokens, or give connectors a client secret. Then remove the passwords."
+	var watched []string
+	for _, member := range members {
+		if member.Watched {
+			watched = append(watched, member.Name)
+		}
+	}
+
+	advice := "Give these integrations " + forStored
+	switch {
+	case len(watched) == 0:
+	case len(watched) == len(members):
+		advice = "These users are only watched. " + estate.WatchedDeadlineAdvice + " " + estate.AfterWatchedMoveAdvice
+	default:
+		advice = estate.WatchedDeadlineAdvice + " That concerns " + usererror.SomeOf(watched) + ". Give the others " + forStored
+	}
+	return "Applications that log in by password may lose access on " + displayDateText(end) + ", the unconfirmed deadline for tokens. " +
+		advice + " An administrator can change or clear password_end_date in the mount's config."
 }
 
 // deadlineCloseReason returns the outcome and the text of the message that ends a deadline incident. The outcome is "" if the incident ends

@@ -73,7 +73,7 @@ func (p *planner) remindOfBatch(passwords []ExpiringPassword) {
 
 // groupKey returns the key of the passwords that can share a reminder with e.
 func (e ExpiringPassword) groupKey() string {
-	return fmt.Sprintln(e.Mount, estate.PodHostPort(e.ServerURL), e.expiryDate(), e.ThresholdDays, e.ExpiresByPolicyOnly)
+	return fmt.Sprintln(e.Mount, estate.PodHostPort(e.ServerURL), e.expiryDate(), e.ThresholdDays, e.ExpiresByPolicyOnly, e.OfWatchedUser)
 }
 
 // needsExpiryReminder reports whether a reminder of the password's expiry is due for this receiver.
@@ -234,6 +234,11 @@ func (p *planner) groupReminderOf(passwords []ExpiringPassword) receiver.Message
 		key += "/max-age"
 		verb = "reach their maximum age"
 	}
+	noun := "passwords"
+	if first.OfWatchedUser {
+		key += "/watched"
+		noun = "passwords of watched users"
+	}
 
 	var members []Member
 	for _, password := range passwords {
@@ -249,7 +254,7 @@ func (p *planner) groupReminderOf(passwords []ExpiringPassword) receiver.Message
 		})
 	}
 
-	problem := fmt.Sprintf("%d passwords %s %s", len(passwords), verb, inDays(first.ThresholdDays))
+	problem := fmt.Sprintf("%d %s %s %s", len(passwords), noun, verb, inDays(first.ThresholdDays))
 	return receiver.Message{
 		ProblemKey:           key,
 		Kind:                 receiver.Expiry,

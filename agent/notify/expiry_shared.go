@@ -38,7 +38,7 @@ func (e ExpiringPassword) reminderGroupKey() string {
 	if e.OfDirectory {
 		return e.Key
 	}
-	return fmt.Sprintln(e.Mount, estate.PodHostPort(e.ServerURL), e.expiryDate(), e.ExpiresByPolicyOnly)
+	return fmt.Sprintln(e.Mount, estate.PodHostPort(e.ServerURL), e.expiryDate(), e.ExpiresByPolicyOnly, e.OfWatchedUser)
 }
 
 // remindByDate adds one reminder for each pod and expiry date of the due passwords. The reminder also lists the passwords of that pod and

@@ -45,6 +45,7 @@ func FindingsOf(snapshot estate.Snapshot, down MountDownTimes, now time.Time) Fi
 		PauseMessages:          map[string]string{},
 		PasswordDatesByKey:     map[string]PasswordDates{},
 		HasNoPasswordByKey:     map[string]bool{},
+		WatchedUserKeys:        map[string]bool{},
 		NamespaceByMount:       map[string]string{},
 		PasswordEndDateByMount: map[string]time.Time{},
 		snapshot:               snapshot,

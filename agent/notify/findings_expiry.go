@@ -33,6 +33,7 @@ func (f *Findings) addExpiry(key string, s estate.Status, now time.Time) (critic
 		Severity:             account.SeverityWarning,
 		ExpiresByPolicyOnly:  s.ExpiresByPolicyOnly(),
 		ExpiryFromAssumedAge: s.ExpiryFromAssumedAge(now),
+		OfWatchedUser:        s.Watched(),
 		OnlyProblem:          s.Reason == account.ReasonExpiring && (s.Token == nil || s.Token.State != account.StateLimited),
 		NeedsNoReminder:      !s.NeedsReminder(now),
 		Mount:                s.Mount,

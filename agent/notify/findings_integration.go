@@ -24,6 +24,9 @@ func (f *Findings) addIntegration(status estate.Status, failing failingByHost, f
 	if status.Access == account.AccessToken {
 		f.HasNoPasswordByKey[key] = true
 	}
+	if status.Watched() {
+		f.WatchedUserKeys[key] = true
+	}
 
 	if mayBeUnreachable(status, now) {
 		failing.add(maybeUnreachableIncidentOf(key, status, now))
@@ -47,7 +50,7 @@ func (f *Findings) addIntegration(status estate.Status, failing failingByHost, f
 		if status.State != account.StateOK && status.State != account.StateExpiring {
 			f.IncidentKeysToKeepOpen[key] = true
 		}
-	case status.State == account.StateUnreachable:
+	case status.Unreachable() && !status.Watched(): // no request of a watched user reaches the pod, so it is no part of an outage
 		failing.add(hostIncidentOf(key, status, now))
 	default:
 		incident := incidentOf(key, status, now)
@@ -64,6 +67,8 @@ func isInconclusive(status estate.Status, now time.Time) bool {
 
 	switch {
 	case status.Reason == account.ReasonStorageFailing: // failing storage is reported once, for the whole mount
+		return true
+	case status.Watched() && status.State == account.StateUnchecked: // the directory's incident says that watched users cannot be seen
 		return true
 	case status.Reason == account.ReasonExpiring && !status.Critical(): // past the expiry, the status is outdated
 		return status.PastExpiry(now)
@@ -123,9 +128,10 @@ func integrationInfoOf(status estate.Status) receiver.IntegrationInfo {
 }
 
 // mayBeUnreachable reports whether the last check of an integration has failed, and further checks will show whether it is unreachable.
+// The check of a watched user says nothing about the pod, because it asks only the identity domain.
 func mayBeUnreachable(status estate.Status, now time.Time) bool {
 	checked := status.State.LoginWorks() || status.State == account.StateUnchecked
-	return status.InconclusiveCheckCount > 0 && checked && !status.HeldAt(now) && !status.IsPausedAt(now)
+	return status.InconclusiveCheckCount > 0 && checked && !status.Watched() && !status.HeldAt(now) && !status.IsPausedAt(now)
 }
 
 // maybeUnreachableIncidentOf returns the incident of an integration that may be unreachable, for FailingHost.Failing. The incident has the lowest

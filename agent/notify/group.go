@@ -37,17 +37,25 @@ func (i Incident) groupKey() string {
 	if !i.Groupable {
 		return i.Key
 	}
+
+	parts := []string{estate.PodHostPort(i.ServerURL), i.fingerprint()}
 	if i.Symptom.RotationFailure != account.NoFailure {
-		return keyOf("together", i.Mount, estate.PodHostPort(i.ServerURL), i.fingerprint(), string(i.Symptom.RotationFailure))
+		parts = append(parts, string(i.Symptom.RotationFailure))
 	}
-	return keyOf("together", i.Mount, estate.PodHostPort(i.ServerURL), i.fingerprint())
+	if i.Symptom.Watched {
+		parts = append(parts, "watched")
+	}
+	if i.Symptom.LockReason != "" {
+		parts = append(parts, string(i.Symptom.LockReason))
+	}
+	return keyOf("together", i.Mount, parts...)
 }
 
 // canShareCause reports whether a fault of the pod can be the cause of i, so that i can join a group that began before it.
 func (i Incident) canShareCause() bool { return i.Groupable && i.hasShareableProblem() }
 
 func (i Incident) hasShareableProblem() bool {
-	return estate.MayShareCause(account.State(i.State), account.Reason(i.Reason))
+	return estate.ProblemKey{State: account.State(i.State), Reason: account.Reason(i.Reason), Watched: i.Symptom.Watched}.MayShareCause()
 }
 
 // joinOpenGroups adds similar incidents to the open groups that have their cause, without a message. It returns the others.
@@ -189,7 +197,10 @@ func (p *planner) mergeIncidents(incidents []Incident) Incident {
 func (p *planner) withMembers(i Incident, members []Incident) Incident {
 	// A group that can grow has no count in its title, so that all its messages have the same e-mail subject.
 	count := fmt.Sprint(len(members))
-	if i.hasShareableProblem() {
+	switch {
+	case p.findings.WatchedUserKeys[members[0].Key]:
+		count += " watched users"
+	case i.hasShareableProblem():
 		count = "several integrations"
 	}
 	i.Title = p.findings.podTitle(i.Mount, i.ServerURL, count+" "+problemName(i.State, i.Reason))

@@ -124,7 +124,8 @@ type ExpiringPassword struct {
 	ExpiresByPolicyOnly  bool // Oracle does not expire the password, so ExpiresAt comes from the policy alone
 	ExpiryFromAssumedAge bool // the password's age is assumed, so it may expire before ExpiresAt
 	OfDirectory          bool
-	OnlyProblem          bool // the expiry is the reason of the status, which proves that logins and modules work
+	OfWatchedUser        bool // the password needs other advice than a stored one, so the two never share a reminder
+	OnlyProblem          bool // the expiry is the reason of the status, which proves that it has no worse problem
 	NeedsNoReminder      bool // a rotation will replace the password, or it is out of use
 	Text                 string
 	RepairCommand        string // the shell command that renews the password, or empty
@@ -175,6 +176,8 @@ type Findings struct {
 	PasswordDatesByKey map[string]PasswordDates
 	// HasNoPasswordByKey is the set of integrations that have no password.
 	HasNoPasswordByKey map[string]bool
+	// WatchedUserKeys is the set of integrations that are watched users, whose logins the engine cannot test.
+	WatchedUserKeys map[string]bool
 	// NamespaceByMount holds the Vault namespace in which the agent reads each mount, by mount.
 	NamespaceByMount map[string]string
 	// PasswordEndDateByMount holds the password_end_date of each mount that has one, by mount.

@@ -20,6 +20,7 @@ func isList(state string) bool { return state == StatePasswordsEnding || state =
 func listMemberOf(s estate.Status) Member {
 	return Member{
 		IncidentKey: keyOf("integration", s.Mount, s.Name),
+		Watched:     s.Watched(),
 		GroupMember: receiver.GroupMember{
 			Name:            s.Name,
 			State:           string(s.State),
@@ -35,6 +36,9 @@ func (i Incident) withListMembers(members []Member) Incident {
 	i.Members = members
 	i.About = receiver.IntegrationInfo{Owner: sharedIntegrationInfo(members).Owner}
 	i.RepairCommand = sharedRepairCommand(members)
+	if i.State == StatePasswordsEnding {
+		i.Text = deadlineText(i.Since.Add(estate.DeadlineWarningPeriod), members)
+	}
 	return i
 }
 

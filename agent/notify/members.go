@@ -15,6 +15,7 @@ import (
 type Member struct {
 	IncidentKey string
 	Text        string
+	Watched     bool // set only in a list
 	receiver.GroupMember
 }
 

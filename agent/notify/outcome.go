@@ -152,7 +152,8 @@ func (p *planner) subjectsCloseReason(subjects []string, e SentIncident) (receiv
 // recoveryText returns what is true of subjects whose problem is over: whether applications can log in, and when the password expires.
 func (p *planner) recoveryText(subjects []string, e SentIncident) string {
 	var sentences []string
-	if p.applicationsLogIn(subjects) {
+	watched := slices.ContainsFunc(subjects, func(key string) bool { return p.findings.WatchedUserKeys[key] })
+	if !watched && p.applicationsLogIn(subjects) {
 		sentences = append(sentences, "Applications can log in.")
 	}
 
@@ -164,7 +165,7 @@ func (p *planner) recoveryText(subjects []string, e SentIncident) string {
 		over = "The password was removed from Vault"
 	case aboutExpiry:
 		over = "The expiry date has changed"
-	case e.Reason == string(account.ReasonForeignFailedLogins):
+	case e.Reason == string(account.ReasonForeignFailedLogins) && !watched:
 		over = "No other application's login has failed for a day"
 	}
 	switch state := p.findings.StatesByKey[subjects[0]]; {
@@ -174,6 +175,9 @@ func (p *planner) recoveryText(subjects []string, e SentIncident) string {
 		over += ", and the state is " + withSpaces(state)
 	}
 	sentences = append(sentences, over+".")
+	if watched {
+		sentences = append(sentences, "The engine cannot test the login of a watched user, so ask whoever uses it whether it works.")
+	}
 
 	// The message for a group or an outage, whose Name is empty, mentions the next expiry only if the problem was an expiry.
 	password := p.firstToExpire(subjects)

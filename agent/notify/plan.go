@@ -89,10 +89,15 @@ func (p *planner) keepAlertOpen(key string) {
 
 // keepForeignFailureAlerts keeps each warning about another program's failed logins open until a day has passed without such a login. The
 // status alone shows them only until the next check, because each check resets Oracle's count. If the integration gets a different warning
-// in that day, it is announced once. After that it appears only in the reminders, which mention both problems.
+// in that day, it is announced once. After that it appears only in the reminders, which mention both problems. No check resets the count of
+// a watched user, so its warning ends when the status stops showing it.
 func (p *planner) keepForeignFailureAlerts() {
 	const reason = string(account.ReasonForeignFailedLogins)
 	for key, e := range p.sentLog.Entries {
+		if p.findings.WatchedUserKeys[key] {
+			continue
+		}
+
 		// No special treatment is needed while the status shows the failed logins or a critical problem, or if the integration is paused,
 		// deleted or outside the scope.
 		i, current := p.incidentsByKey[key]

@@ -148,8 +148,14 @@ func (v StatusView) deadlineNotes() (notes []explanationLine) {
 		if len(d.Mounts) < len(v.Mounts) {
 			where = "That date is for " + PrintableLine(strings.Join(d.Mounts, ", ")) + ". There"
 		}
-		notes = append(notes, explanationLine{text: d.CountdownText(v.Now) + " " + where + ", applications may still need " +
-			countText(d.NeedsPasswordCount, "password") + ". The guide is docs/move-off-passwords.md."})
+		text := d.CountdownText(v.Now) + " " + where + ", applications may still need " + countText(d.NeedsPasswordCount, "password") + "."
+		if d.WatchedCount > 0 {
+			text += " " + estate.WatchedDeadlineAdvice
+		}
+		if d.WatchedCount < d.NeedsPasswordCount {
+			text += " The guide is docs/move-off-passwords.md."
+		}
+		notes = append(notes, explanationLine{text: text})
 	}
 	return notes
 }

@@ -125,6 +125,18 @@ func TestOnlyTheTableNamesANearDeadline(t *testing.T) {
 	}
 }
 
+func TestDeadlineNoteOfWatchedUsersNamesNoGuideForSigners(t *testing.T) {
+	t.Parallel()
+	vendor := status(t, "m", "vendor", account.SeverityOK, account.StateOK, `"access":"none"`)
+	mount := estate.Mount{Path: "m", Statuses: []estate.Status{vendor}, PasswordLoginDeadline: new(now().AddDate(0, 0, 10))}
+	e := output.StatusView{Mounts: []string{"m"}, Statuses: mount.Statuses, Deadlines: estate.Deadlines([]estate.Mount{mount})}
+
+	text := render(t, e, output.Text, output.Style{})
+	if !strings.Contains(text, estate.WatchedDeadlineAdvice) || strings.Contains(text, "move-off-passwords") {
+		t.Errorf("got %q, want only the advice for watched users", text)
+	}
+}
+
 func TestDeadlineOfSomeMountsNamesThem(t *testing.T) {
 	t.Parallel()
 	e := output.StatusView{

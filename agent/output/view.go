@@ -62,6 +62,7 @@ func (v StatusView) detailFields(s estate.Status) []field {
 		{label: "Namespace", text: v.Namespace},
 		{label: "User", text: s.Username},
 		{label: "Pod", text: s.Pod()},
+		{label: "Access", text: watchedAccessText(s)},
 		{label: "State", text: stateText(s, v.Now), colour: colourOf(s.Severity)},
 		{label: "Why", text: s.Message},
 		{label: "What to do", text: s.RepairCommand, command: true},
@@ -82,6 +83,14 @@ func (v StatusView) detailFields(s estate.Status) []field {
 		fields = append(fields, field{label: "Roles", text: fmt.Sprintf("changed in Oracle on %s: %s", dateText(change.Time), change)})
 	}
 	return fields
+}
+
+// watchedAccessText says that s is a watched user, or returns "" if it is none.
+func watchedAccessText(s estate.Status) string {
+	if !s.Watched() {
+		return ""
+	}
+	return "none: watched through the directory " + s.Directory + ", without a login"
 }
 
 // verdictText returns a state with its severity and reason, such as "locked, critical (account_locked)", or just "ok".
@@ -180,7 +189,7 @@ func rotationText(s estate.Status, now time.Time) string {
 	switch {
 	case DescribePhase(s.RotationPhase) != "":
 		return DescribePhase(s.RotationPhase)
-	case s.Access == account.AccessToken:
+	case s.Access == account.AccessToken, s.Watched():
 		return ""
 	case failure != "" && !strings.Contains(s.Message, failure):
 		return "the last one failed: " + failure

@@ -21,6 +21,7 @@ type accountCard struct {
 	BadgeSince           moment
 	Checklist            []checklistItem
 	Modules              []moduleLine
+	NoModulesText        string // why no module is checked, or ""
 	ExcessModules        []string
 	ExcessModulesChecked bool // a check has looked for unneeded modules that the user can access
 	DirectoryFacts       []fact
@@ -52,9 +53,18 @@ func accountOf(r statusWithMount, s statusDetails, now time.Time) accountCard {
 		Confidence:     confidenceText(r.Confidence),
 		BadgeSince:     momentOf(badgeSince(r), now),
 		Checklist:      s.checklistItems(r),
-		Modules:        moduleLines(r),
 		DirectoryFacts: s.userLookupFacts(now),
 	}
+	switch {
+	case r.Watched():
+		a.NoModulesText = "No module is checked, because the engine never logs in as a watched user."
+		a.Checklist = nil // its items need a login
+	case slices.Contains(r.SelectedModules, oracle.NoModules):
+		a.NoModulesText = "No module is selected (modules=none), so the engine checks only the login."
+	default:
+		a.Modules = moduleLines(r)
+	}
+
 	if directoryViewOutdated(r, s) {
 		markProblemsAsPast(a.DirectoryFacts)
 	}

@@ -40,11 +40,17 @@ func credentialFacts(r statusWithMount, now time.Time) factPanel {
 	}
 
 	version := ""
-	if r.CredentialVersion > 0 {
+	if r.CredentialVersion > 0 && !r.Watched() {
 		version = fmt.Sprint(r.CredentialVersion)
 	}
 
+	stored := fact{Term: "Stored"}
+	if r.Watched() {
+		stored.Text = "no: the user is only watched"
+	}
+
 	return newPanel("Password",
+		stored,
 		expires,
 		fact{Term: "Set", At: momentOf(r.PasswordSet, now), Note: passwordDateSourceText(r.PasswordSetSource)},
 		fact{Term: "Version", Text: version},
@@ -108,6 +114,10 @@ func checkFacts(r statusWithMount, now time.Time) factPanel {
 	if r.InconclusiveCheckCount > 0 {
 		failures.Text = count(r.InconclusiveCheckCount, "check in a row", "checks in a row")
 	}
+	if r.Watched() {
+		failures.Term = "Domain unreachable"
+		return newPanel("Checks", fact{Term: "Directory", Text: r.Directory, Code: true, Note: "The engine asks it, and sends no login."}, last, next, failures)
+	}
 	if r.FailingDomainURL != "" {
 		failures.Term = "Domain unreachable"
 		failures.Note = oracle.Host(r.FailingDomainURL)
@@ -127,7 +137,7 @@ func guardFacts(r statusWithMount, s statusDetails, now time.Time) factPanel {
 	}
 
 	// A count of 0 is left out unless the login works, because it would seem to contradict a state such as locked.
-	if r.RefusedLogins > 0 || r.State.LoginWorks() {
+	if r.RefusedLogins > 0 || (r.State.LoginWorks() && !r.Watched()) {
 		facts = append(facts, fact{Term: "Failed in a row", Text: count(r.RefusedLogins, "login", "logins")})
 	}
 
@@ -152,8 +162,12 @@ func toneOfCount(n int) tone {
 	return toneQuiet
 }
 
-// rotationFacts returns the Rotation panel.
+// rotationFacts returns the Rotation panel, which is empty for a watched user.
 func rotationFacts(r statusWithMount, now time.Time) factPanel {
+	if r.Watched() {
+		return factPanel{}
+	}
+
 	directory := fact{Term: "Directory", Text: r.Directory, Code: true}
 	if r.Access == account.AccessToken && r.RotationError == "" && !isRotationUnderWay(r) {
 		return newPanel("Rotation", fact{Term: "Next rotation", Text: "none: there is no password"}, directory)
@@ -224,7 +238,7 @@ func tokenFacts(r statusWithMount, now time.Time) factPanel {
 
 // usageFacts returns the Use panel, which has the reads of the password or client secret, and the last read of a token.
 func usageFacts(r statusWithMount, s statusDetails, now time.Time) factPanel {
-	if s.Usage == nil {
+	if s.Usage == nil || r.Watched() {
 		return factPanel{}
 	}
 

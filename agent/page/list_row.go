@@ -75,6 +75,8 @@ func rotationSummaryOf(r statusWithMount, now time.Time) rotationSummary {
 		t.Tone = toneWarning
 	case r.Unreadable():
 		t.Label = "stopped"
+	case r.Watched():
+		t.Label = "only watched"
 	case r.Frozen:
 		t.Label = "frozen"
 		t.Tone = tonePaused

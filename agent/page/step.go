@@ -61,6 +61,8 @@ func stepLabel(s estate.MigrationStep) string {
 	switch s {
 	case stepRepair:
 		return "Repair first"
+	case estate.StepHolder:
+		return "The password's holder must move"
 	case estate.StepSigner:
 		return "Needs a signer or secret"
 	case estate.StepToken:
@@ -90,7 +92,7 @@ func stepTone(s estate.MigrationStep) tone {
 		return toneWarning
 	case estate.StepDone:
 		return toneOK
-	case estate.StepEnable, estate.StepSigner, estate.StepVerify, estate.StepReaders, estate.StepMove, estate.StepWait, estate.StepRemove:
+	case estate.StepEnable, estate.StepHolder, estate.StepSigner, estate.StepVerify, estate.StepReaders, estate.StepMove, estate.StepWait, estate.StepRemove:
 	}
 	return toneQuiet
 }
@@ -103,6 +105,8 @@ func accessText(a account.AccessKind) string {
 		return "token"
 	case account.AccessBoth:
 		return "password or token"
+	case account.AccessNone:
+		return "none, only watched"
 	case "":
 		return "unknown"
 	}

@@ -44,6 +44,9 @@ func instructionFor(r statusWithMount, step estate.MigrationStep, now time.Time)
 	case estate.StepEnable:
 		return instruct("The move to tokens can continue when the integration is enabled again.", command{},
 			docsSection{"docs/runbook/logins.md", "The user is inactive, or the integration is disabled"})
+	case estate.StepHolder:
+		return instruct(estate.WatchedDeadlineAdvice+" "+estate.AfterWatchedMoveAdvice, command{},
+			docsSection{"docs/agent.md", "Watched users"})
 	case estate.StepSigner:
 		return signerMigrationInstruction(r)
 	case estate.StepToken:

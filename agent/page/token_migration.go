@@ -150,6 +150,7 @@ func stepLines(counts map[estate.MigrationStep]int, q query) []migrationStepLine
 		stepRepair:         "These integrations have a problem that must be repaired before the move continues.",
 		estate.StepEnable:  "These integrations are disabled in Vault.",
 		estate.StepVerify:  "No check has tested the token yet, or Oracle is unreachable.",
+		estate.StepHolder:  estate.WatchedDeadlineAdvice,
 		estate.StepSigner:  "These integrations need a signer, or a client secret if a connector cannot read Vault.",
 		estate.StepToken:   "The identity domain issues no token, or the pod rejects it.",
 		estate.StepReaders: "The token works, but the password was read in the last 35 days.",

@@ -7,6 +7,9 @@ func verdictText(r statusWithMount) string {
 	if r.Reason == account.ReasonTokenDenied && r.HasClientSecret() {
 		return "The identity domain issues no token for its client secret."
 	}
+	if words := watchedVerdictText(r); words != "" {
+		return words
+	}
 	if words := reasonSpecificText(r.Reason); words != "" {
 		return words
 	}
@@ -45,6 +48,9 @@ func verdictText(r statusWithMount) string {
 		if r.InconclusiveCheckCount > 0 || r.RotationError != "" || len(r.Warnings) > 0 {
 			return "The last login worked."
 		}
+		if r.Reason == account.ReasonLoginOnly {
+			return "The login works, and no module is checked."
+		}
 		return "No problems."
 	case account.StateUnchecked:
 		return "The login has not been verified yet."
@@ -53,6 +59,30 @@ func verdictText(r statusWithMount) string {
 	}
 
 	return "The engine reports the state " + string(r.State) + ", which this version of the agent does not know."
+}
+
+// watchedVerdictText returns the sentence for a watched user, if the general one would speak of a login that the engine has tested.
+// Otherwise it returns "".
+func watchedVerdictText(r statusWithMount) string {
+	if !r.Watched() {
+		return ""
+	}
+
+	switch r.Reason { //nolint:exhaustive // the general sentences are true of the others
+	case account.ReasonWatched:
+		return "The identity domain shows no problem."
+	case account.ReasonNeverChecked:
+		return "The engine cannot see this user at the moment."
+	case account.ReasonNoSuchUser:
+		return "The identity domain does not find this user."
+	case account.ReasonPastExpiry:
+		return "The password is past its expiry date."
+	case account.ReasonForeignFailedLogins:
+		return "Failed logins are about to lock this user."
+	case account.ReasonConfigurationTrouble:
+		return "Its configuration needs a change."
+	}
+	return ""
 }
 
 // reasonSpecificText returns a sentence specific to the reason, or "" if the general sentence for the state is good enough.

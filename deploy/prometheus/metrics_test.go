@@ -37,6 +37,7 @@ var contract = map[string][]string{
 	"oracle_financials_credential_module_accessible":                      {"mount", "name", "module"},
 	"oracle_financials_credentials":                                       {"mount", "access"},
 	"oracle_financials_password_end_timestamp_seconds":                    {"mount"},
+	"oracle_financials_credential_watched":                                {"mount", "name", "directory"},
 	"oracle_financials_credential_needs_password":                         {"mount", "name"},
 	"oracle_financials_credential_password_last_read_timestamp_seconds":   {"mount", "name"},
 	"oracle_financials_signer_state":                                      {"mount", "signer", "state"},
