@@ -15,7 +15,7 @@ import (
 func (p panel) isTotal() bool {
 	return slices.Contains([]string{
 		"Integrations", "Critical", "Warning", "Never verified", "Logins held", "Paused",
-		"Integrations by state", "Access", "Passwords still needed",
+		"Integrations by state", "Access", "Passwords still needed", "Watched users",
 	}, p.Title)
 }
 

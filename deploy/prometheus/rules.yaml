@@ -10,6 +10,8 @@
 #   each critical rule for another state has a last branch, which reads ALERTS and keeps an open alert firing until the change ends.
 # - An expiry that a rotation will prevent has no alert until its last day. That holds while the rotation is due over a minute before
 #   the expiry, is at most 15 minutes late, and the last one did not fail. The agent's notifications follow the same rule.
+# - The engine never logs in as a watched user, so some texts differ for one. While its identity domain does not answer, the directory
+#   has the only alert.
 # - While a mount cannot be read, the agent exports its last known states, and the alerts for overdue work do not fire.
 # - The labels instance and pod are removed, so that a second agent or a rescheduled pod causes no duplicate alert. Only
 #   OracleFinancialsAgentDown keeps them, for a stopped agent whose job has another that runs.
@@ -91,8 +93,10 @@ groups:
         annotations:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: the account is disabled"
           description: >-
-            Applications of {{ $labels.name }} cannot log in, because its user is not active in Oracle, or an operator disabled it in
-            Vault. If its password was changed, store that before you enable it.
+            {{ if printf "oracle_financials_credential_watched{mount=%q,name=%q}" $labels.mount $labels.name | query }}The
+            watched user of {{ $labels.name }} is not active in Oracle and cannot log in, or an operator disabled the integration in
+            Vault.{{ else }}Applications of {{ $labels.name }} cannot log in, because its user is not active in Oracle, or an operator
+            disabled it in Vault. If its password was changed, store that before you enable it.{{ end }}
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-user-is-inactive-or-the-integration-is-disabled
 
@@ -136,10 +140,15 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.mount }}/{{ $labels.name }}: Oracle rejects the login"
+          summary: >-
+            {{ $labels.mount }}/{{ $labels.name }}:
+            {{ if printf "oracle_financials_credential_watched{mount=%q,name=%q}" $labels.mount $labels.name | query }}the
+            identity domain does not find the user{{ else }}Oracle rejects the login{{ end }}
           description: >-
-            Oracle rejects the login of {{ $labels.name }}, so applications probably fail too. The account may be locked or disabled,
-            or its password changed or expired. Change nothing in Fusion before you have read the status.
+            {{ if printf "oracle_financials_credential_watched{mount=%q,name=%q}" $labels.mount $labels.name | query }}The
+            watched user of {{ $labels.name }} was deleted or renamed, so whoever uses it cannot log
+            in.{{ else }}Oracle rejects the login of {{ $labels.name }}, so applications probably fail too. The account may be locked or
+            disabled, or its password changed or expired. Change nothing in Fusion before you have read the status.{{ end }}
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/logins.md#oracle-refuses-the-login
 
@@ -174,8 +183,10 @@ groups:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: the password has expired"
           description: >-
             Applications of {{ $labels.name }} fail, or soon will, because its password has expired{{ if gt $value 0.0 }}, according
-            to its age at least {{ $value | humanizeDuration }} ago{{ end }}. Change nothing in Fusion before you have read the status,
-            because applications with the old password can lock the account.
+            to its age at least {{ $value | humanizeDuration }} ago{{ end }}.
+            {{ if printf "oracle_financials_credential_watched{mount=%q,name=%q}" $labels.mount $labels.name | query }}Change
+            it in Fusion, and give it to whoever uses it.{{ else }}Change nothing in Fusion before you have read the status,
+            because applications with the old password can lock the account.{{ end }}
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-has-expired
 
@@ -210,8 +221,10 @@ groups:
         annotations:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: the password expires within {{ $value | humanizeDuration }}"
           description: >-
-            Applications of {{ $labels.name }} lose access within {{ $value | humanizeDuration }}, when its password expires. Change
-            nothing in Fusion before you have read the status, because applications with the old password can lock the account.
+            Applications of {{ $labels.name }} lose access within {{ $value | humanizeDuration }}, when its password expires.
+            {{ if printf "oracle_financials_credential_watched{mount=%q,name=%q}" $labels.mount $labels.name | query }}Change
+            it in Fusion, and give it to whoever uses it.{{ else }}Change nothing in Fusion before you have read the status,
+            because applications with the old password can lock the account.{{ end }}
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-within-three-days
 
@@ -262,10 +275,11 @@ groups:
             {{ if printf "oracle_financials_credential_max_age_unenforced{mount=%q,name=%q}" $labels.mount $labels.name | query }}reaches its maximum age{{ else }}expires{{ end }}
             within {{ $value | humanizeDuration }}
           description: >-
-            Applications can still use the password of {{ $labels.name }}, but it
+            {{ $watched := printf "oracle_financials_credential_watched{mount=%q,name=%q}" $labels.mount $labels.name | query }}{{ if $watched }}The
+            password of {{ $labels.name }}{{ else }}Applications can still use the password of {{ $labels.name }}, but it{{ end }}
             {{ if printf "oracle_financials_credential_max_age_unenforced{mount=%q,name=%q}" $labels.mount $labels.name | query }}reaches its maximum age{{ else }}expires{{ end }}
-            within {{ $value | humanizeDuration }}. Change nothing in Fusion before you have read the status, because applications with the
-            old password can lock the account.
+            within {{ $value | humanizeDuration }}. {{ if $watched }}Change it in Fusion, and give it to whoever uses it.{{ else }}Change
+            nothing in Fusion before you have read the status, because applications with the old password can lock the account.{{ end }}
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-soon
 
@@ -277,7 +291,7 @@ groups:
         annotations:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: the password is older than its policy allows"
           description: >-
-            The password of {{ $labels.name }} is older than password_max_age. The identity domain sets no expiry, so it keeps working.
+            The password of {{ $labels.name }} is older than password_max_age. The identity domain sets no expiry, so Oracle does not end it.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-is-older-than-your-policy-allows
 
@@ -441,7 +455,8 @@ groups:
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/logins.md#a-finance-module-cannot-be-used
 
-      # An unchecked password is critical only if it has expired or follows rejected logins, which have their own alerts.
+      # An unchecked password is critical only if it has expired or follows rejected logins, which have their own alerts. A watched user
+      # is unchecked while its directory does not answer, and that has its own alert too.
       - alert: OracleFinancialsPasswordUnchecked
         expr: |-
           max without (instance, pod) (
@@ -452,6 +467,8 @@ groups:
             max without (severity) (oracle_financials_credential_severity{severity="critical"}) == 1
             unless
             oracle_financials_credential_held == 1
+            unless ignoring (directory)
+            oracle_financials_credential_watched == 1
           )
         for: 6h
         labels:
@@ -573,13 +590,20 @@ groups:
         annotations:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: the configuration needs a change"
           description: >-
-            {{ $labels.name }} works, but its configuration breaks a rule or cannot last.
+            {{ if printf "oracle_financials_credential_watched{mount=%q,name=%q}" $labels.mount $labels.name | query }}The
+            configuration of {{ $labels.name }}{{ else }}{{ $labels.name }} works, but its configuration{{ end }} breaks a rule or cannot last.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-configuration-breaks-a-rule-or-cannot-last
 
-      # Fires until a day has passed without a failed login, because each check resets Oracle's count, and with it the reason.
+      # Fires until a day has passed without a failed login, because each check resets Oracle's count, and with it the reason. No check
+      # resets the count of a watched user, so its alert ends with the reason.
       - alert: OracleFinancialsForeignFailedLogins
-        expr: max without (reason, instance, pod) (max_over_time(oracle_financials_credential_reason{reason="foreign_failed_logins"}[1d])) == 1
+        expr: |-
+          max without (reason, instance, pod) (max_over_time(oracle_financials_credential_reason{reason="foreign_failed_logins"}[1d])) == 1
+          unless
+          max without (directory, instance, pod) (oracle_financials_credential_watched) == 1
+          or
+          max without (reason, instance, pod) (oracle_financials_credential_reason{reason="foreign_failed_logins"}) == 1
         for: 0m
         labels:
           severity: warning
@@ -587,7 +611,9 @@ groups:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: logins of other clients with this user fail"
           description: >-
             Applications of {{ $labels.name }} risk a lock, because Oracle has rejected another application's logins with its user. About
-            five failed logins in a row lock the account. This alert ends after a day without one.
+            five failed logins in a row lock the account. This alert ends
+            {{ if printf "oracle_financials_credential_watched{mount=%q,name=%q}" $labels.mount $labels.name | query }}when
+            Oracle resets its count.{{ else }}after a day without one.{{ end }}
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/logins.md#another-programs-logins-fail
 
@@ -631,7 +657,9 @@ groups:
         annotations:
           summary: "{{ $labels.mount }}: the directory {{ $labels.directory }} does not work"
           description: >-
-            Applications keep working, but the engine cannot rotate their passwords, and notices a lock only when a login fails. The
+            {{ if printf "oracle_financials_credential_watched{mount=%q,directory=%q}" $labels.mount $labels.directory | query }}Watched
+            users cannot be seen, so a lock of one goes unnoticed, and no password can be rotated.{{ else }}Applications keep working, but
+            the engine cannot rotate their passwords, and notices a lock only when a login fails.{{ end }} The
             directory {{ $labels.directory }} rejects the engine, does not respond, or has an unfinished rotation of its own password.
             Start with: vault read {{ $labels.mount }}/directories/{{ $labels.directory }}
           runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directory-does-not-work
@@ -929,7 +957,8 @@ groups:
             The reported deadline for tokens is less than 60 days away, or has passed, but applications still read {{ $value }}
             password(s) of {{ $labels.mount }}, or may keep copies of them. Oracle may reject them after that day. The agent's
             status page lists the integrations and the clients that read their passwords. Give each a signer, or a client secret
-            for a connector that cannot read Vault.
+            for a connector that cannot read Vault.{{ if printf "oracle_financials_credential_watched{mount=%q}" $labels.mount | query }}
+            That does not apply to a watched user: whoever holds its password must move to OAuth tokens.{{ end }}
             Start with: oracle-financials-agent status
           runbook_url: https://example.com/oracle-financials/runbook/tokens.md#programs-still-read-passwords-near-the-deadline
 

@@ -23,7 +23,7 @@ tests:
             exp_annotations:
               summary: "fin/gl: the password is older than its policy allows"
               description: >-
-                The password of gl is older than password_max_age. The identity domain sets no expiry, so it keeps working.
+                The password of gl is older than password_max_age. The identity domain sets no expiry, so Oracle does not end it.
                 Start with: vault read fin/status/gl
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-is-older-than-your-policy-allows
       - {eval_time: 15m, alertname: OracleFinancialsPasswordPastMaxAge}

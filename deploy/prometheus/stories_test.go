@@ -14,6 +14,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/metrics"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
@@ -287,6 +288,27 @@ func TestAlertsOfUnreachableParts(t *testing.T) {
 			r.wantFiring(t, time.Minute, story.want)
 		})
 	}
+}
+
+// The identity domain fails for eight hours, which are recorded every 20 minutes. The directory's alert waits for one scrape.
+func TestOutageOfDomainIsOneAlertForWatchedUsers(t *testing.T) {
+	t.Parallel()
+	const step = 20 * time.Minute
+	outage := mounttest.Unavailable
+	outage.Domain = true
+
+	var r recording
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		m.Put("directories/domain", m.DomainFields(map[string]any{"allowed_server_hosts": oracle.Host(m.Sim.URL())}))
+		m.Put("integrations/vendor", map[string]any{"server_url": m.Sim.URL(), "username": mounttest.StandbyUser, "directory": "domain", "watch_only": true})
+		r.run(m, 1, step)
+
+		mounttest.Must(m.T, m.Sim.Pod().Inject(outage))
+		m.Put("check/vendor", nil)
+		r.run(m, 24, step)
+	})
+
+	r.wantFiring(t, step, map[string]int{"DirectoryTrouble warning": 23})
 }
 
 func TestDashboardShowsTheStartOfAnOutage(t *testing.T) {
