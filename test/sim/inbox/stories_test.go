@@ -162,6 +162,12 @@ var stories = []story{
 	{name: "pair-module-keeps-failing", mails: 2, play: keepsFailing(moduleOfPair, 1, 50*time.Minute)},
 	{name: "module-fails-for-one-user", mails: 2, play: moduleFailsForOneUser},
 
+	{name: "watched-lock", mails: 5, critical: 2, play: watchedLock},
+	{name: "watched-typo", play: watchedTypo},
+	{name: "watched-reminders", mails: 6, play: watchedReminders},
+	{name: "watched-deleted", mails: 8, critical: 4, migrates: true, play: watchedDeleted},
+	{name: "watched-domain-down", mails: 6, critical: 2, play: watchedDomainDown},
+
 	{name: "secret-regenerated", mails: 2, critical: 1, play: secretRegenerated},
 	{name: "secret-deactivated", mails: 2, critical: 1, play: applicationDeactivated},
 	{name: "secret-user-missing", mails: 8, critical: 7, play: clientUserMissingForAWeek},

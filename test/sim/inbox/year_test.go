@@ -157,6 +157,11 @@ func (y *year) run(updates bool) {
 			y.plan(inMonth(), func() { y.failFor(y.between(2*time.Hour, 4*time.Hour), mounttest.Unavailable) })
 		}
 	}
+	y.live()
+}
+
+// live lets the year pass with its planned events.
+func (y *year) live() {
 	slices.SortFunc(y.events, func(a, z event) int { return a.at.Compare(z.at) })
 
 	// Checks and lookups are frequent only around the events, so that the year passes quickly.
