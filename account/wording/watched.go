@@ -18,8 +18,8 @@ import (
 const (
 	watchedBlockedEffect = "Applications cannot log in as this user."
 	watchedNoEffect      = "Applications are not affected."
-	watchedChangeStep    = "Change the password in Fusion, and give the new one to whoever uses it."
-	watchedRenewStep     = "Before that date, change the password in Fusion, and give the new one to whoever uses it."
+	watchedChangeStep    = "Change the password in Fusion, and give the new one to whoever uses it. Then run a check."
+	watchedRenewStep     = "Before that date, change the password in Fusion, and give the new one to whoever uses it. Then run a check."
 )
 
 // diagnoseWatched returns the complete diagnosis of a watched user.
