@@ -54,10 +54,10 @@ func (t messageInput) diagnoseWatchedReason() diagnosis {
 		return t.watchedLocked().withEffect(watchedBlockedEffect)
 	case account.ReasonInactive:
 		return because(user+" is not active in the identity domain.").withEffect(watchedBlockedEffect).
-			do("Find out why the user was deactivated. If it is still needed, activate it in Fusion.", check)
+			do("Find out why the user was deactivated. If it is still needed, activate it in Fusion, and run a check.", check)
 	case account.ReasonMustChange:
 		return because(user+" must change its password.").withEffect(watchedBlockedEffect).
-			do("Sign in to Fusion as that user, change the password, and give the new one to whoever uses it.", check)
+			do("Sign in to Fusion as that user, change the password, and give the new one to whoever uses it. Then run a check.", check)
 	case account.ReasonExpired:
 		return because("The password of "+user+" has expired.").withEffect(watchedBlockedEffect).do(watchedChangeStep, check)
 	case account.ReasonPastExpiry:
@@ -99,19 +99,19 @@ func (t messageInput) watchedLocked() diagnosis {
 	var d diagnosis
 	switch {
 	case !lockout.LockedByLogins(status):
-		return because(lock+".").do("Find out why the user was locked, and then unlock it in Fusion.", check)
+		return because(lock+".").do("Find out why the user was locked, unlock it in Fusion, and run a check.", check)
 	case status.Expired == oracle.Yes || status.MustChange == oracle.Yes:
 		d = because(lock+", probably because its password has expired or must be changed.").
-			do(stop+"unlock the user and change its password in Fusion, and give the new one to whoever uses it.", check)
+			do(stop+"unlock the user and change its password in Fusion, and give the new one to whoever uses it. Then run a check.", check)
 	case !status.LastLogin.IsZero() && status.PasswordSetAt.After(status.LastLogin):
 		d = because(lock+", probably because its password was changed on "+clock.Stamp(status.PasswordSetAt)+", and has not been used since.").
-			do(stop+"give the new password to whoever uses it, and unlock the user in Fusion.", check)
+			do(stop+"give the new password to whoever uses it, unlock the user in Fusion, and run a check.", check)
 	default:
-		d = because(lock+".").do("Have the application that sends a wrong password stopped or corrected, and then unlock the user in Fusion.", check)
+		d = because(lock+".").do("Have the application that sends a wrong password stopped or corrected, unlock the user in Fusion, and run a check.", check)
 	}
 
 	if end := t.Ledger.LockEnds(); !end.IsZero() && status.Rules != (oracle.PasswordAndLockRules{}) {
-		d = d.note("By the domain's rules, the lock lasts until " + clock.Stamp(end) + ", but the domain may show it until the next login.")
+		d = d.note("By the domain's rules, the lock is over by " + clock.Stamp(end) + ", but the domain may show it until the next login.")
 	}
 	return d
 }
