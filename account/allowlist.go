@@ -11,6 +11,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
+// MaxAllowlistEntries limits the length of an allowlist. Longer lists should use wildcards.
+const MaxAllowlistEntries = 100
+
 // askForWholeList is the advice that ends an error about an allowlist. It does not say "add", because a write replaces the list, so writing
 // only the new value would drop all other values.
 const askForWholeList = "ask an administrator to write the whole list with it"

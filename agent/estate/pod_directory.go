@@ -20,7 +20,7 @@ type NewIntegration struct {
 // domain can serve a watched user.
 func PodDirectories(directories []Directory, n NewIntegration) (names []string) {
 	for _, stored := range directories {
-		d := stored.toAccount()
+		d := stored.ToAccount()
 		refuses := func(username string) bool { return d.CheckIntegrationAllowed(n.Name, username, n.ServerURL) != nil }
 		fitsKind := !n.Watched || d.Kind == oracle.IdentityDomain
 		if fitsKind && d.BelongsToPod(n.ServerURL) && !slices.ContainsFunc(n.Usernames, refuses) {
@@ -30,8 +30,8 @@ func PodDirectories(directories []Directory, n NewIntegration) (names []string) 
 	return names
 }
 
-// toAccount returns the settings that decide whom the directory serves.
-func (d Directory) toAccount() account.Directory {
+// ToAccount returns the settings that decide whom the directory serves.
+func (d Directory) ToAccount() account.Directory {
 	return account.Directory{
 		Name:                d.Name,
 		Kind:                oracle.DirectoryKind(d.Type),

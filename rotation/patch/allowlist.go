@@ -13,8 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// maxPatterns limits the length of an allowlist. Longer lists should use wildcards.
-const maxPatterns = 100
+const maxPatterns = account.MaxAllowlistEntries
 
 var integrationPattern = regexp.MustCompile(`^[\w*][\w.*-]*$`)
 
