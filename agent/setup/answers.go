@@ -21,6 +21,12 @@ type Answers struct {
 	Modules         []string
 	CACertFile      string
 	RetryRefused    bool
+	WatchOnly       bool
+
+	Domain           string // the URL of the pod's identity domain
+	ClientID         string
+	ClientSecretFile string
+	DomainUsers      []string // names and patterns, with commas between them
 
 	SMTPServer       string
 	SMTPTLS          string
@@ -29,6 +35,13 @@ type Answers struct {
 	From             string
 	To               []string
 }
+
+// storesUser reports whether the run is about a user. Only --domain makes sense without one.
+func (a Answers) storesUser() bool {
+	return a.Domain == "" || a.User != "" || a.WatchOnly || a.PasswordFile != "" || a.PasswordSetTime != "" || a.Name != "" || len(a.Modules) > 0
+}
+
+func (a Answers) namesMail() bool { return a.SMTPServer != "" || a.From != "" || len(a.To) > 0 }
 
 // ask returns the value of a flag as parse returns it. If the flag is empty, ask repeats the question until the answer is valid. The errors
 // of parse follow the flag's name, and do not quote the text, which may be a misplaced password.
@@ -58,7 +71,7 @@ func (r *run) ask(ctx context.Context, flag, given, question string, parse func(
 	}
 }
 
-// askSecret is like ask for a password, whose flag names a file. The password has at most limit bytes.
+// askSecret is like ask for a password or client secret, whose flag names a file. It has at most limit bytes.
 func (r *run) askSecret(ctx context.Context, flag, file, question string, limit int) (secret.Value, error) {
 	switch {
 	case file != "":
@@ -69,7 +82,7 @@ func (r *run) askSecret(ctx context.Context, flag, file, question string, limit 
 
 		password := secret.New(secret.TrimLineBreaks(text))
 		if err := checkPassword(password, limit); err != nil {
-			return secret.Value{}, fmt.Errorf("the password in %s %w", flag, err)
+			return secret.Value{}, fmt.Errorf("the secret in %s %w", flag, err)
 		}
 		return password, nil
 	case r.Person == nil:
@@ -87,7 +100,7 @@ func (r *run) askSecret(ctx context.Context, flag, file, question string, limit 
 		if err = checkPassword(password, limit); err == nil {
 			return password, nil
 		}
-		r.Person.Say("The password " + err.Error() + ".")
+		r.Person.Say("The answer " + err.Error() + ".")
 	}
 }
 
@@ -97,7 +110,7 @@ func checkPassword(password secret.Value, limit int) error {
 	case password.IsZero():
 		return errors.New("is empty")
 	case len(password.Reveal()) > limit:
-		return fmt.Errorf("has more than %d bytes: give only the password", limit)
+		return fmt.Errorf("has more than %d bytes: give only the password or secret", limit)
 	}
 
 	_, err := importer.CheckPassword(password.Reveal())

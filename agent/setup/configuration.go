@@ -64,6 +64,9 @@ func noEnvironment(string) string { return "" }
 // readConfig reads the configuration if it exists. One for another Vault or mount would not watch the user that this run stores.
 func (r *run) readConfig() error {
 	if !exists(r.ConfigFile) {
+		if !r.preparesAgent {
+			return nil
+		}
 		if err := checkWritable(filepath.Dir(r.ConfigFile)); err != nil {
 			return fmt.Errorf("%s cannot be created (%w): change to a folder that you may write to, or name a file with --config", r.ConfigFile, err)
 		}

@@ -9,6 +9,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/agent/importer"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
+	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 // howToContinue returns the last line of a failed run: the command with the answers that are known. It returns nil if there are none.
@@ -33,8 +34,22 @@ func (r *run) howToContinue() error {
 		add("--password-set-time", strings.TrimSuffix(r.PasswordSetTime, "T00:00:00Z"))
 		add("--name", r.Name)
 		add("--modules", strings.Join(r.Modules, ","))
+	}
+	if r.WatchOnly {
+		words = append(words, "--watch-only")
+	}
+	if !r.stored || r.Domain != "" {
 		add("--ca-cert", r.CACertFile)
 	}
+
+	domain, _ := oracle.ParseServerURL(r.Domain)
+	clientID, _ := parseClientID(r.ClientID)
+	patterns, _ := parsePatterns(r.DomainUsers)
+	add("--domain", domain)
+	add("--client-id", clientID)
+	add("--client-secret-file", shownFile(r.ClientSecretFile))
+	add("--domain-users", strings.Join(patterns, ","))
+
 	add("--smtp", r.SMTPServer)
 	add("--smtp-tls", r.SMTPTLS)
 	add("--smtp-user", shownUser(r.SMTPUser))

@@ -14,9 +14,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// withPod returns allowed_hosts with the pod. The default allows every company's pod, so it is replaced by the hosts of the addresses in
+// withHost returns allowed_hosts with the host of added. The default allows every company's pod, so it is replaced by the hosts of the addresses in
 // use. An empty address stands for an entry that cannot be read, which may need the default. Any other list is only extended.
-func withPod(allowed, inUse []string, pod string) []string {
+func withHost(allowed, inUse []string, added string) []string {
 	if isDefault(allowed) && !slices.Contains(inUse, "") {
 		var hosts []string
 		for _, address := range inUse {
@@ -27,10 +27,10 @@ func withPod(allowed, inUse []string, pod string) []string {
 		allowed = slices.Compact(slices.Sorted(slices.Values(hosts)))
 	}
 
-	if oracle.HostAllowed(allowed, pod) {
+	if oracle.HostAllowed(allowed, added) {
 		return allowed
 	}
-	return append(slices.Clone(allowed), hostOf(pod))
+	return append(slices.Clone(allowed), hostOf(added))
 }
 
 func isDefault(allowed []string) bool {
@@ -47,8 +47,8 @@ type mountSettings struct {
 	AllowedHosts []string `json:"allowed_hosts"`
 }
 
-// allowPod adds the pod to allowed_hosts.
-func (r *run) allowPod(ctx context.Context) (err error) {
+// allowHosts adds the pod and its identity domain to allowed_hosts.
+func (r *run) allowHosts(ctx context.Context) (err error) {
 	settings := mountSettings{AllowedHosts: []string{oracle.DefaultHostPattern}}
 	var inUse []string
 	if r.may(ctx, r.Vault, r.Mount+"/config", "read") && r.mounted != nil {
@@ -62,7 +62,19 @@ func (r *run) allowPod(ctx context.Context) (err error) {
 		}
 	}
 
-	wanted := withPod(settings.AllowedHosts, inUse, r.Pod)
+	r.hostsBefore, r.newHosts = settings.AllowedHosts, nil
+	wanted := settings.AllowedHosts
+	for _, address := range []string{r.Pod, r.Domain} {
+		if address == "" {
+			continue
+		}
+
+		wanted = withHost(wanted, inUse, address)
+		if host := hostOf(address); slices.Contains(wanted, host) && !slices.Contains(r.hostsBefore, host) && !usesHost(inUse, host) {
+			r.newHosts = append(r.newHosts, host)
+		}
+	}
+
 	list := strings.Join(wanted, ", ")
 	if slices.Equal(settings.AllowedHosts, wanted) {
 		r.sayf("%s", list)
@@ -70,10 +82,9 @@ func (r *run) allowPod(ctx context.Context) (err error) {
 	}
 
 	if len(wanted) > oracle.MaxHostPatterns {
-		return fmt.Errorf("allowed_hosts holds at most %d hosts, and has no room for the pod: remove hosts that are not in use", oracle.MaxHostPatterns)
+		return fmt.Errorf("allowed_hosts holds at most %d hosts, and has no room for another: remove hosts that are not in use", oracle.MaxHostPatterns)
 	}
 
-	r.newPod = !slices.ContainsFunc(inUse, r.hasPodsHost)
 	r.may(ctx, r.Vault, r.Mount+"/config", "update")
 	return r.change("allow "+list, list, func() error {
 		if r.notes, err = r.Engine.Write(ctx, r.Mount, "config", engine.Fields{"allowed_hosts": wanted}, nil); err != nil {
@@ -83,8 +94,17 @@ func (r *run) allowPod(ctx context.Context) (err error) {
 	})
 }
 
-func (r *run) hasPodsHost(address string) bool {
-	return oracle.HostAllowed([]string{hostOf(r.Pod)}, address)
+// usesHost reports whether one of the addresses has the host.
+func usesHost(addresses []string, host string) bool {
+	return slices.ContainsFunc(addresses, func(address string) bool { return oracle.HostAllowed([]string{host}, address) })
+}
+
+// isNewHost reports whether the run adds the address's host to allowed_hosts, and nothing else is known to use it.
+func (r *run) isNewHost(address string) bool { return slices.Contains(r.newHosts, hostOf(address)) }
+
+// isNewForeignHost reports whether the address's host is new, and is not below oraclecloud.com.
+func (r *run) isNewForeignHost(address string) bool {
+	return r.isNewHost(address) && !oracle.HostAllowed([]string{oracle.DefaultHostPattern}, address)
 }
 
 // doubtPod follows a failed write to a host that this run has allowed, and that may be mistyped. A host that rejects the login stays
@@ -95,17 +115,20 @@ func (r *run) doubtPod(ctx context.Context, code usererror.Code) error {
 		r.notef("If %s is not your pod, remove it from allowed_hosts, and change the password, which was sent there.", hostOf(r.Pod))
 	case usererror.Unreachable:
 		r.notef("If %s is not your pod and has sent an HTTP response, change the password, which was sent there.", hostOf(r.Pod))
-		return r.withdrawPod(ctx)
+		return r.withdrawHosts(ctx, hostOf(r.Pod))
 	}
 	return nil
 }
 
-// withdrawPod removes the pod from allowed_hosts. It reads the mount again, because another run may have used the host or extended the list.
-func (r *run) withdrawPod(ctx context.Context) error {
+// withdrawHosts removes those of the hosts from allowed_hosts that no entry uses. It reads the mount again, because another run may have
+// used a host or extended the list.
+func (r *run) withdrawHosts(ctx context.Context, hosts ...string) error {
 	if err := r.readMount(ctx); err != nil {
 		return err
 	}
-	if slices.ContainsFunc(r.mounted.Statuses, func(s estate.Status) bool { return r.hasPodsHost(s.ServerURL) }) {
+	inUse := reportedAddresses(r.mount())
+	unused := slices.DeleteFunc(slices.Clone(hosts), func(host string) bool { return usesHost(inUse, host) })
+	if len(unused) == 0 {
 		return nil
 	}
 
@@ -113,36 +136,45 @@ func (r *run) withdrawPod(ctx context.Context) error {
 	if err := r.Engine.Read(ctx, r.Mount, "config", nil, &settings); err != nil {
 		return err
 	}
-	hosts := slices.DeleteFunc(settings.AllowedHosts, func(host string) bool { return host == hostOf(r.Pod) })
-	if len(hosts) == 0 {
-		hosts = []string{oracle.DefaultHostPattern}
+	rest := slices.DeleteFunc(settings.AllowedHosts, func(host string) bool { return slices.Contains(unused, host) })
+	if len(rest) == 0 {
+		rest = []string{oracle.DefaultHostPattern}
 	}
 
-	if _, err := r.Engine.Write(ctx, r.Mount, "config", engine.Fields{"allowed_hosts": hosts}, nil); err != nil {
+	if _, err := r.Engine.Write(ctx, r.Mount, "config", engine.Fields{"allowed_hosts": rest}, nil); err != nil {
 		return err
 	}
-	r.notef("allowed_hosts is again %s.", strings.Join(hosts, ", "))
+	r.notef("allowed_hosts is again %s.", strings.Join(rest, ", "))
 	return nil
 }
 
+// reportedAddresses returns the addresses of the mount's integrations, directories and signers.
+func reportedAddresses(mount estate.Mount) (addresses []string) {
+	for _, s := range mount.Statuses {
+		addresses = append(addresses, s.ServerURL)
+	}
+	for _, d := range mount.Directories {
+		addresses = append(addresses, d.URL)
+	}
+	for _, s := range mount.Signers {
+		addresses = append(addresses, s.URL)
+	}
+	return addresses
+}
+
 // addressesInUse returns the addresses to which the engine sends requests, or will after a permitted move.
-func (r *run) addressesInUse(ctx context.Context) (addresses []string, err error) {
+func (r *run) addressesInUse(ctx context.Context) ([]string, error) {
+	addresses := reportedAddresses(r.mount())
+	if len(addresses) == 0 {
+		return nil, nil
+	}
+
 	// The report lacks the identity domain of a client secret, and the target of a move, so those entries are read.
 	var paths []string
 	for _, s := range r.mounted.Statuses {
-		addresses = append(addresses, s.ServerURL)
 		if s.ClientID != "" {
 			paths = append(paths, "integrations/"+s.Name)
 		}
-	}
-	for _, d := range r.mounted.Directories {
-		addresses = append(addresses, d.URL)
-	}
-	for _, s := range r.mounted.Signers {
-		addresses = append(addresses, s.URL)
-	}
-	if len(addresses) == 0 {
-		return nil, nil
 	}
 
 	r.may(ctx, r.Vault, r.Mount+"/moves/", "list")

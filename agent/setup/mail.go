@@ -12,9 +12,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
-// askMail completes and checks the answers about the mail server, unless the configuration exists.
+// askMail completes and checks the answers about the mail server, if the run writes a configuration.
 func (r *run) askMail(ctx context.Context) (err error) {
-	if r.kept != nil {
+	if r.kept != nil || !r.preparesAgent {
 		return nil
 	}
 
@@ -120,7 +120,7 @@ func receiverProblem(receiver config.Receiver, key string) error {
 func (r *run) testMail(ctx context.Context) error {
 	if r.kept != nil {
 		r.sayf("not sent: %s keeps its receivers", r.ConfigFile)
-		if r.SMTPServer != "" || r.From != "" || len(r.To) > 0 {
+		if r.namesMail() {
 			r.sayf("and the flags for mail are not used")
 		}
 		if len(r.kept.Receivers) == 0 {

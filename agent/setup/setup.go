@@ -1,4 +1,5 @@
-// Package setup leads from a Vault login to a watched password: it mounts the engine, stores one user, and prepares the agent.
+// Package setup leads from a Vault login to a watched password: it mounts the engine, connects the pod's identity domain, stores one
+// user, and prepares the agent.
 //
 // It keeps no record of its own. Each step looks at what exists, and adds only what is missing, so a run that was interrupted anywhere
 // can be repeated. The steps run twice: first as a rehearsal, which finds obstacles before anything has changed, and then for real. The
@@ -12,6 +13,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/hashicorp/vault/api"
@@ -62,13 +64,22 @@ type run struct {
 	password     secret.Value
 	modules      []oracle.Module
 	caCert       string
+	clientSecret secret.Value
 	smtpPassword secret.Value
 
 	kept    *config.Config // the configuration that exists, or nil
 	mounted *estate.Mount  // nil while the engine is not mounted
-	newPod  bool           // the run adds the pod's host to allowed_hosts, and nothing else uses it
 	stored  bool           // an integration has the user
-	unmet   error          // why the stored user is not in order; it fails the run after the last step
+	unmet   error          // why a stored user is not in order; it fails the run after the last step
+
+	preparesAgent bool     // the run takes the steps for the agent
+	hostsBefore   []string // allowed_hosts before the run
+	newHosts      []string // the hosts that the run adds to it, and that nothing else is known to use
+
+	// The next fields are set only with --domain.
+	directory        estate.Directory // as it is after its step
+	createsDirectory bool
+	listsNewUser     bool // the run adds its user to allowed_usernames
 
 	rehearsal      bool
 	denied         []string // the capabilities that the person's token lacks
@@ -92,7 +103,7 @@ func Run(ctx context.Context, options Options, answers Answers) error {
 		return r.unmet
 	}
 
-	r.rehearsal = false
+	r.rehearsal, r.unmet = false, nil
 	if err := r.takeSteps(ctx, r.Out); err != nil {
 		return errors.Join(explain(ctx, err), errors.New("what the lines above show is kept"), r.howToContinue())
 	}
@@ -103,6 +114,16 @@ func Run(ctx context.Context, options Options, answers Answers) error {
 
 // sayWhatIsNext writes the last lines of a run that has taken every step.
 func (r *run) sayWhatIsNext() {
+	if !r.storesUser() && len(podsOf(r.mount())) == 0 {
+		fmt.Fprintf(r.Out, "To watch users without their passwords, list their names in a file, and run: %s\n", r.importCommand())
+	}
+	if !r.preparesAgent {
+		if r.kept == nil {
+			fmt.Fprintf(r.Out, "No agent was prepared. If none watches %s yet, run setup again with --smtp, --from and --to.\n", r.Mount)
+		}
+		return
+	}
+
 	if folder, err := filepath.Abs(filepath.Dir(r.Program)); err == nil && filepath.Base(r.Program) != r.Program {
 		fmt.Fprintf(r.Out, "The commands in mails need the agent on your PATH: export PATH=%s:\"$PATH\"\n", shell.Quote(folder))
 	}
@@ -112,7 +133,17 @@ func (r *run) sayWhatIsNext() {
 		fmt.Fprintf(r.Out, "An agent that watches %s finds new users by itself. If none runs yet, docs/setup.md says how to start one.\n", r.Mount)
 		return
 	}
+
+	if r.Person != nil && len(domainsOf(r.mount().Directories, r.Pod)) == 0 {
+		fmt.Fprintln(r.Out, "To hear of a lock within two minutes, and of its cause, run setup again with --domain URL --client-id ID.")
+	}
 	fmt.Fprintf(r.Out, "Start watching: %s run --config %s\n", shell.Quote(r.Program), shell.Quote(r.ConfigFile))
+}
+
+// importCommand returns the command that imports a list of the pod's users as watched users.
+func (r *run) importCommand() string {
+	return fmt.Sprintf("%s import names.csv --mount %s --set watch_only=true --set server_url=%s",
+		shell.Quote(r.Program), shell.Quote(r.Mount), shell.Quote(r.Pod))
 }
 
 // prepare does everything that changes nothing. The secrets are asked for last, when no other obstacle is known.
@@ -120,27 +151,48 @@ func (r *run) prepare(ctx context.Context, plan io.Writer) error {
 	if len(r.Mount) > maxMountLength {
 		return fmt.Errorf("--mount must have at most %d characters, because files and a service are named after it", maxMountLength)
 	}
+	if err := cmp.Or(r.checkDomainFlags(), r.checkWatchFlags()); err != nil {
+		return err
+	}
+
+	// Without a user, the mount supplies the pod, and shows whether this is a first run.
+	if !r.storesUser() {
+		if err := r.readMount(ctx); err != nil && len(r.denied) == 0 {
+			return err
+		}
+	}
+	firstRun := len(r.mount().Statuses) == 0 && !exists(r.ConfigFile)
+	r.preparesAgent = r.storesUser() || r.namesMail() || (firstRun && r.Person != nil)
+
 	if err := r.readConfig(); err != nil {
 		return err
 	}
-	if err := r.askUser(ctx); err != nil {
+	if err := r.askPodAndUser(ctx); err != nil {
 		return err
 	}
 
 	// A missing capability comes first, because it may be the cause of the error.
 	err := r.takeSteps(ctx, plan)
-	if len(r.denied) > 0 {
-		return fmt.Errorf("your Vault token lacks %s: ask Vault's administrator for the policy that `%s policy setup --mount %s` prints",
-			strings.Join(r.denied, "; "), shell.Quote(r.Program), shell.Quote(r.Mount))
-	}
-	if err != nil {
+	if err := cmp.Or(r.checkNothingDenied(), err); err != nil {
 		return err
 	}
 
+	if err := r.askClient(ctx); err != nil {
+		return err
+	}
 	if err := r.askPassword(ctx); err != nil {
 		return err
 	}
 	return r.askMail(ctx)
+}
+
+// checkNothingDenied returns an error that names every capability that the token has been found to lack.
+func (r *run) checkNothingDenied() error {
+	if len(r.denied) == 0 {
+		return nil
+	}
+	return fmt.Errorf("your Vault token lacks %s: ask Vault's administrator for the policy that `%s policy setup --mount %s` prints",
+		strings.Join(r.denied, "; "), shell.Quote(r.Program), shell.Quote(r.Mount))
 }
 
 // takeSteps takes the steps until one fails, and writes a line for each. Once the token lacks a capability, the rehearsal goes on whatever
@@ -148,16 +200,22 @@ func (r *run) prepare(ctx context.Context, plan io.Writer) error {
 func (r *run) takeSteps(ctx context.Context, out io.Writer) error {
 	const indent = "          "
 	for _, step := range []struct {
-		label string
-		take  func(context.Context) error
+		label  string
+		take   func(context.Context) error
+		wanted bool
 	}{
-		{"plugin", r.mountEngine},
-		{"hosts", r.allowPod},
-		{"login", r.storeUser},
-		{"agent", r.createLogin},
-		{"mail", r.testMail},
-		{"config", r.writeConfig},
+		{"plugin", r.mountEngine, true},
+		{"hosts", r.allowHosts, true},
+		{"directory", r.connectDomain, r.Domain != ""},
+		{r.userLabel(), r.storeUser, r.storesUser()},
+		{"agent", r.createLogin, r.preparesAgent},
+		{"mail", r.testMail, r.preparesAgent},
+		{"config", r.writeConfig, r.preparesAgent},
 	} {
+		if !step.wanted {
+			continue
+		}
+
 		r.clauses, r.notes = nil, nil
 		err := step.take(ctx)
 		if err != nil {
@@ -209,3 +267,18 @@ func (r *run) sayf(format string, values ...any) {
 func (r *run) notef(format string, values ...any) {
 	r.notes = append(r.notes, fmt.Sprintf(format, values...))
 }
+
+// addNotes adds those of the texts below that line that it does not have yet.
+func (r *run) addNotes(texts []string) {
+	for _, text := range texts {
+		if !slices.Contains(r.notes, text) {
+			r.notes = append(r.notes, text)
+		}
+	}
+}
+
+// mount returns what the run has read of the mount, which is empty while the engine is not mounted.
+func (r *run) mount() estate.Mount { return *cmp.Or(r.mounted, &estate.Mount{Path: r.Mount}) }
+
+// commands returns the builder of vault commands for the mount.
+func (r *run) commands() shell.Mount { return shell.Mount(r.Mount) }

@@ -14,7 +14,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// The tests with a real Vault are in test/e2e/guides.
+// The tests with a real Vault are in test/e2e/guides. engine_test.go runs setup against the engine alone.
 
 func TestAllowedHosts(t *testing.T) {
 	t.Parallel()
@@ -28,12 +28,12 @@ func TestAllowedHosts(t *testing.T) {
 		"another list is extended":  {"z.example.com a.example.com", "", "z.example.com a.example.com new.oraclecloud.com"},
 		"a pattern in another list": {all + " a.example.com", "", all + " a.example.com"},
 	} {
-		if got := withPod(strings.Fields(c.allowed), strings.Fields(c.inUse), pod); !slices.Equal(got, strings.Fields(c.want)) {
+		if got := withHost(strings.Fields(c.allowed), strings.Fields(c.inUse), pod); !slices.Equal(got, strings.Fields(c.want)) {
 			t.Errorf("%s: got %q, want %s", name, got, c.want)
 		}
 	}
 
-	if got := withPod([]string{all}, []string{""}, "https://localhost"); !slices.Equal(got, []string{all, "localhost"}) {
+	if got := withHost([]string{all}, []string{""}, "https://localhost"); !slices.Equal(got, []string{all, "localhost"}) {
 		t.Errorf("with an unreadable entry, got %q, want the default and the pod", got)
 	}
 }

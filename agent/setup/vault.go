@@ -13,11 +13,23 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/vaultauth"
 )
 
-// may reports whether the person's token has the capabilities on a path, and records those that it lacks. Only the rehearsal asks. If Vault
-// does not tell, as for a token without the policy default, the request itself will show it.
+// may reports whether the person's token has the capabilities on a path, and records those that it lacks.
 func (r *run) may(ctx context.Context, vault *api.Client, path string, needed ...string) bool {
+	return r.recordLacking(path, r.lacking(ctx, vault, path, needed))
+}
+
+// mayForEntry is like may for an entry of the engine, such as an integration. It records the path of all entries of that kind, because a
+// pod can have hundreds.
+func (r *run) mayForEntry(ctx context.Context, kind, name string, needed ...string) bool {
+	folder := r.Mount + "/" + kind + "/"
+	return r.recordLacking(folder+"*", r.lacking(ctx, r.Vault, folder+name, needed))
+}
+
+// lacking returns those of the needed capabilities that the person's token lacks on a path. Only the rehearsal asks. If Vault does not
+// tell, as for a token without the policy default, the request itself will show it.
+func (r *run) lacking(ctx context.Context, vault *api.Client, path string, needed []string) []string {
 	if !r.rehearsal {
-		return true
+		return nil
 	}
 
 	var granted []string
@@ -26,14 +38,25 @@ func (r *run) may(ctx context.Context, vault *api.Client, path string, needed ..
 		return err
 	})
 	if err != nil || slices.Contains(granted, "root") {
-		return true
+		return nil
 	}
+	return slices.DeleteFunc(slices.Clone(needed), func(capability string) bool { return slices.Contains(granted, capability) })
+}
 
-	lacking := slices.DeleteFunc(slices.Clone(needed), func(capability string) bool { return slices.Contains(granted, capability) })
+// recordLacking records the capabilities that the token lacks on a path, and reports whether there are none.
+func (r *run) recordLacking(path string, lacking []string) bool {
 	if text := strings.Join(lacking, " and ") + " on " + path; len(lacking) > 0 && !slices.Contains(r.denied, text) {
 		r.denied = append(r.denied, text)
 	}
 	return len(lacking) == 0
+}
+
+// readEntry reads an entry of the engine into out. If the token may not read it, readEntry records that, and leaves out unchanged.
+func (r *run) readEntry(ctx context.Context, kind, name string, out any) error {
+	if !r.mayForEntry(ctx, kind, name, "read") {
+		return nil
+	}
+	return r.Engine.Read(ctx, r.Mount, kind+"/"+name, nil, out)
 }
 
 // read returns the data at a path of Vault's own API, or nil if there is none. If the token may not read it, read records that, and

@@ -38,12 +38,21 @@ It overwrites nothing, and adds only what is missing. So run it again to add ano
 After a failure, it prints the command that continues. A stored user keeps its password and date;
 docs/runbook/expiry.md says how to change them.
 
+--domain connects the pod's identity domain, which shows each lock and its cause within two minutes.
+It creates a directory that is named after the pod, and gives it to the pod's users that have none.
+The directory allows those users, and the ones in --domain-users. The commands rotate, replace and
+recover can then change their passwords, but setup skips a user that a schedule would rotate.
+Without --user, setup prepares the agent only with --smtp, or in a first run on a terminal.
+
+--watch-only stores a user without its password. The engine then knows the user only through the
+identity domain, and never logs in as that user.
+
 For a test environment, add --mount with a new path: the role, the files and the port then differ
 too. setup refuses a user that it can see in another mount, because mounts do not count each other's
 failed logins. --config names another file to write.
 
 The exit code is 0 if every step is done, and 3 if one is not. It is also 3 if the user is stored
-already and cannot log in.`
+already with a login that does not work.`
 
 func setupCommand(s *settings) *cobra.Command {
 	var answers setup.Answers
@@ -56,6 +65,8 @@ func setupCommand(s *settings) *cobra.Command {
   oracle-financials-agent setup --pod abcd.fa.us2.oraclecloud.com --user API_USER \
       --password-file password.txt --password-set-time 2026-12-01 \
       --smtp relay.example.com:25 --from vault@example.com --to oracle-admins@example.com
+  oracle-financials-agent setup --pod abcd.fa.us2.oraclecloud.com --user INT_VENDOR --watch-only \
+      --domain https://idcs-0123.identity.oraclecloud.com --client-id 0a1b2c
   oracle-financials-agent setup --mount erp-test --pod abcd-test.fa.us2.oraclecloud.com`,
 		Args: noArguments,
 		RunE: func(cmd *cobra.Command, _ []string) error { return s.setup(cmd.Context(), answers, pluginFile) },
@@ -67,9 +78,14 @@ func setupCommand(s *settings) *cobra.Command {
 	flags.StringVar(&answers.PasswordFile, "password-file", "", "`FILE` with the user's password, which may be /dev/stdin")
 	flags.StringVar(&answers.PasswordSetTime, "password-set-time", "", "`DAY` on which the password was set: YYYY-MM-DD, today or unknown")
 	flags.StringVar(&answers.Name, "name", "", "`NAME` of the integration in Vault (default: pod and module, such as abcd-gl)")
-	flags.StringSliceVar(&answers.Modules, "modules", nil, "`MODULES` that the user may read, out of GL, AP, AR, FA, CM and PA (default GL)")
-	flags.StringVar(&answers.CACertFile, "ca-cert", "", "`FILE` with the pod's CA, if that is a private one; Vault's CA is in VAULT_CACERT")
-	flags.BoolVar(&answers.RetryRefused, "retry-refused", false, "try a password once more that Oracle has rejected in an earlier run of setup")
+	flags.StringSliceVar(&answers.Modules, "modules", nil, "`MODULES` to check: GL, AP, AR, FA, CM, PA or none (default GL, or none if Oracle denies GL)")
+	flags.StringVar(&answers.CACertFile, "ca-cert", "", "`FILE` with a private CA of the pod and its domain; Vault's CA is in VAULT_CACERT")
+	flags.BoolVar(&answers.RetryRefused, "retry-refused", false, "try a password or client secret once more that Oracle has rejected in an earlier run")
+	flags.BoolVar(&answers.WatchOnly, "watch-only", false, "store the user without its password, and watch it through the identity domain")
+	flags.StringVar(&answers.Domain, "domain", "", "`URL` of the pod's identity domain")
+	flags.StringVar(&answers.ClientID, "client-id", "", "`ID` of the domain's OAuth client that may read users")
+	flags.StringVar(&answers.ClientSecretFile, "client-secret-file", "", "`FILE` with that client's secret, which may be /dev/stdin")
+	flags.StringArrayVar(&answers.DomainUsers, "domain-users", nil, "further `NAMES` that the directory allows, such as 'API_USER,INT_*'; can be repeated")
 	flags.StringVar(&answers.SMTPServer, "smtp", "", "mail server as `HOST:PORT`")
 	flags.StringVar(&answers.SMTPTLS, "smtp-tls", "", "`MODE` of its encryption: starttls, implicit or none (default starttls, and implicit on port 465)")
 	flags.StringVar(&answers.SMTPUser, "smtp-user", "", "`NAME` for a login at the mail server")

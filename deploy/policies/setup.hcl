@@ -57,12 +57,22 @@ path "oracle-financials/config" {
   capabilities = ["read", "update"]
 }
 
+# Only --domain needs patch, to give stored users the directory.
 path "oracle-financials/integrations/*" {
-  capabilities = ["create", "read"]
+  capabilities = ["create", "patch", "read"]
 }
 
 path "oracle-financials/moves/*" {
   capabilities = ["read", "list"]
+}
+
+# Only for --domain. A directory can reset the password of every user that it allows.
+path "oracle-financials/directories/*" {
+  capabilities = ["create", "patch"]
+}
+
+path "oracle-financials/policies/*" {
+  capabilities = ["read"]
 }
 
 # Optional. With it, a later run can tell when the agent's saved login ends.
