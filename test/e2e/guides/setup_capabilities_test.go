@@ -30,6 +30,15 @@ func (u *setupUser) grant(policy string) {
 	e2etest.MustDo(u.t, u.vault.Client().Sys().PutPolicyWithContext(u.t.Context(), "oracle-financials-setup", policy))
 }
 
+// grantWhatLacks gives the role "setup" exactly the capabilities that a refusal names.
+func (u *setupUser) grantWhatLacks(refusal string) {
+	var policy strings.Builder
+	for _, found := range regexp.MustCompile(`(?:lacks|;) ([a-z ]+) on ([^;:]+)`).FindAllStringSubmatch(refusal, -1) {
+		fmt.Fprintf(&policy, "path %q { capabilities = [\"%s\"] }\n", found[2], strings.ReplaceAll(found[1], " and ", `", "`))
+	}
+	u.grant(policy.String())
+}
+
 func TestSetupNamesEachMissingCapability(t *testing.T) {
 	t.Parallel()
 	u := newSetupUser(t, vaultdev.StartDev)
@@ -55,18 +64,13 @@ func TestSetupNamesEachMissingCapability(t *testing.T) {
 func TestSetupNamesAllMissingCapabilitiesAtOnce(t *testing.T) {
 	t.Parallel()
 	u := newSetupUser(t, vaultdev.StartDev)
-	lacking := regexp.MustCompile(`(?:lacks|;) ([a-z ]+) on ([^;:]+)`)
 
 	for _, flags := range []string{"", "--mount erp-test --user INT_AP", "--user INT_AR --name ar"} {
 		u.grant("# nothing")
 		refusal, _ := u.shell(t.Context(), "setup", u.command+flags).CombinedOutput()
 		u.wantIn(string(refusal), "policy setup --mount ")
 
-		var policy strings.Builder
-		for _, found := range lacking.FindAllStringSubmatch(string(refusal), -1) {
-			fmt.Fprintf(&policy, "path %q { capabilities = [\"%s\"] }\n", found[2], strings.ReplaceAll(found[1], " and ", `", "`))
-		}
-		u.grant(policy.String())
+		u.grantWhatLacks(string(refusal))
 		u.run("setup", u.command+flags)
 	}
 }

@@ -154,7 +154,7 @@ func TestSetupContinuesWithCorrectedAnswer(t *testing.T) {
 
 	u.wantRefusal(installer, "--ca-cert ''", "ca_cert is --ca-cert")
 	u.wantRefusal(installer, "--pod localhost:1", "server_url is --pod")
-	u.wantRefusal(installer, "", "modules=AP")
+	u.wantRefusal(installer, "--modules GL", "modules is --modules")
 	u.wantRefusal(installer, "--modules AP", "password_file is --smtp-password-file")
 	u.wantRefusal(installer, "--smtp-tls implicit", "set tls to starttls")
 	u.wantIn(u.run(installer, u.command+"--smtp-password-file password.txt"), "INT_0 is already stored")

@@ -187,7 +187,7 @@ func TestThreeCommandsFromPackage(t *testing.T) {
 	if strings.Contains(screen, n.password) || !strings.HasSuffix(screen, "Start watching: "+commands[2]+"\n") {
 		t.Fatalf("the screen shows the password, or does not end with %s", commands[2])
 	}
-	for _, want := range []string{"will be sent to localhost", "expires " + time.Now().UTC().AddDate(0, 0, 81).Format(time.DateOnly) + "\n"} {
+	for _, want := range []string{"will be sent to localhost", "--domain", "expires " + time.Now().UTC().AddDate(0, 0, 81).Format(time.DateOnly) + "\n"} {
 		if !strings.Contains(screen, want) {
 			t.Errorf("the screen lacks %q", want)
 		}
