@@ -2,7 +2,7 @@
 # http://127.0.0.1:9721 as its Fusion URL, which is unreachable from outside the pod. This requires Kubernetes 1.29 or later, whose
 # native sidecars start before the application and stop after it.
 #
-# Replace the images, the resource names, the namespace, the integration name gl-prod and Vault's address with your own.
+# Replace the images, the resource names, the namespace, the integration name gl-prod, the mount and Vault's address with your own.
 #
 # The application must retry its first connection, because Kubernetes may start it before the proxy listens. A startupProbe
 # over the network cannot reach 127.0.0.1.
@@ -11,12 +11,13 @@
 #
 # Create the proxy's policy and role in Vault. Each application needs its own in each environment, so they are named after the
 # namespace and the application. If another cluster has the same names and the same Vault, add the cluster's name, also in agent.yaml.
+# Set MOUNT to the mount's path first.
 #
 #   NAME=finance-journal-import-proxy
 #   if vault policy read $NAME > /dev/null 2>&1 || vault read auth/kubernetes/role/$NAME > /dev/null 2>&1; then
 #       echo "Vault already has a policy or role $NAME, so choose another name." >&2; false
 #   else
-#       oracle-financials-agent policy proxy gl-prod | vault policy write $NAME - &&
+#       oracle-financials-agent policy proxy gl-prod --mount "$MOUNT" | vault policy write $NAME - &&
 #           vault write auth/kubernetes/role/$NAME audience=vault bound_service_account_names=journal-import \
 #               bound_service_account_namespaces=finance token_policies=$NAME token_period=1h
 #   fi
@@ -34,6 +35,7 @@ metadata:
   namespace: finance
 data:
   agent.yaml: |
+    mounts: [oracle-financials]
     vault:
       address: https://vault.example.com:8200
       auth:

@@ -102,7 +102,7 @@ func TestRunbookCommandsExist(t *testing.T) {
 	for _, r := range alerts(t) {
 		name := r.Alert
 		texts[name] += "\n" + strings.NewReplacer(
-			"{{ $labels.mount }}", "oracle-financials", "{{ $labels.name }}", "gl-prod",
+			"{{ $labels.mount }}", "$MOUNT", "{{ $labels.name }}", "gl-prod",
 			"{{ $labels.directory }}", "prod", "{{ $labels.signer }}", "fin",
 		).Replace(r.Annotations["description"])
 	}
@@ -148,9 +148,9 @@ func newEngine(t *testing.T) engine {
 // wantAccepted checks that the engine has the path, and the fields in arguments.
 func (e engine) wantAccepted(t *testing.T, where, verb, path, arguments string) {
 	t.Helper()
-	path, ours := strings.CutPrefix(path, "oracle-financials/")
+	path, ours := strings.CutPrefix(strings.Trim(path, `"`), "$MOUNT/")
 	if !ours {
-		t.Errorf("%s: vault %s %s is not of the mount of the examples", where, verb, path)
+		t.Errorf("%s: vault %s %s does not take its mount from MOUNT or from the alert", where, verb, path)
 		return
 	}
 

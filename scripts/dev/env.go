@@ -19,7 +19,7 @@ const pageAddress = "127.0.0.1:9720"
 func envScript(ctx context.Context, s *stage.Stage, smtpServer string) string {
 	lines := [][]string{
 		s.Variables(),
-		{"POD=localhost", "POD_URL=" + s.OracleURL(), "DOMAIN=" + s.DomainURL(), "HOSTS=localhost"},
+		{"MOUNT=" + stage.EngineName, "POD=localhost", "POD_URL=" + s.OracleURL(), "DOMAIN=" + s.DomainURL(), "HOSTS=localhost"},
 		{"CA=" + stage.CAFile, "DIRECTORY_CLIENT=" + directoryClient, "CLIENT_ID=" + stage.Application},
 		{"SCOPE=" + s.Scope(), "SMTP_SERVER=" + smtpServer},
 	}

@@ -2,11 +2,12 @@ package chart_test
 
 import (
 	"regexp"
+	"strings"
 	"testing"
 )
 
 var (
-	hereDocument = regexp.MustCompile(`(?s)cat > ([^\n]+) <<'END'\n(.*?)\nEND\n`)
+	hereDocument = regexp.MustCompile(`(?s)cat > "\$\{MOUNT:\?\}-([^\n]+)" <<END\n(.*?)\nEND\n`)
 	valuesToAdd  = regexp.MustCompile("(?s)add to the values.*?```yaml\n(.*?)```")
 )
 
@@ -15,7 +16,7 @@ func TestReadmeConfigurationsAreValid(t *testing.T) {
 	page := read(t, deploy+"/README.md")
 	files := map[string]string{}
 	for _, match := range hereDocument.FindAllStringSubmatch(page, -1) {
-		files[match[1]] = match[2]
+		files[match[1]] = strings.ReplaceAll(match[2], "$MOUNT", "erp-test")
 	}
 
 	if notifying := agentConfig(t, files["agent-values.yaml"]); notifying["heartbeat_url_file"] == nil || notifying["receivers"] == nil {

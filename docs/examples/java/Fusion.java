@@ -6,7 +6,7 @@
 //     EXAMPLES="$PWD/docs/examples" && source bin/dev.env
 //     keytool -importcert -noprompt -alias pod -file "$CA" -keystore trust.p12 -storepass changeit
 //     echo 'LedgerId>0' | java -cp /usr/share/java/gson.jar -Djavax.net.ssl.trustStore=trust.p12 \
-//         -Djavax.net.ssl.trustStorePassword=changeit "$EXAMPLES/java/Fusion.java" oracle-financials/creds/gl-prod
+//         -Djavax.net.ssl.trustStorePassword=changeit "$EXAMPLES/java/Fusion.java" "$MOUNT/creds/gl-prod"
 //
 // The trust store is only for a private CA. It replaces the usual CAs for Vault too, so also import Vault's CA into it.
 //

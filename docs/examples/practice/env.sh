@@ -9,7 +9,7 @@ export VAULT_ADDR=http://127.0.0.1:8210 VAULT_TOKEN=practice
 export PATH="$PWD/bin:$PATH"
 cd practice || return
 export ORACLE_FINANCIALS_SIM_CONTROL=127.0.0.1:8444
-export POD_URL=https://localhost:8443 DOMAIN=https://localhost:8445 CA=pod-ca.pem
+export MOUNT=oracle-financials POD_URL=https://localhost:8443 DOMAIN=https://localhost:8445 CA=pod-ca.pem
 export DIRECTORY_CLIENT=0a1b2c SMTP_SERVER=127.0.0.1:2525
 
 # Create a user and an OAuth client, as an Oracle administrator would.

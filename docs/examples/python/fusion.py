@@ -4,7 +4,7 @@
 # filter. To try tokens, first give gl-prod a signer.
 #
 #     EXAMPLES="$PWD/docs/examples" && source bin/dev.env
-#     echo 'LedgerId>0' | REQUESTS_CA_BUNDLE="$CA" python3 "$EXAMPLES/python/fusion.py" oracle-financials/creds/gl-prod
+#     echo 'LedgerId>0' | REQUESTS_CA_BUNDLE="$CA" python3 "$EXAMPLES/python/fusion.py" "$MOUNT/creds/gl-prod"
 #
 # REQUESTS_CA_BUNDLE is only for a private CA. It replaces the usual CAs for Vault too, so name Vault's CA in VAULT_CACERT.
 #

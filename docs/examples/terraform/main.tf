@@ -1,7 +1,7 @@
 # Manages an integration's settings. The password is left out, so it never reaches the state file.
-# The token needs the Vault policy deploy/policies/operator.hcl.
+# The token needs the Vault policy deploy/policies/operator.hcl. With the mount's path in MOUNT, run:
 #
-#     terraform apply -var mount=oracle-financials -var name=gl-prod -var server_url=https://abcd.fa.us2.oraclecloud.com
+#     terraform apply -var mount="${MOUNT:?}" -var name=gl-prod -var server_url=https://abcd.fa.us2.oraclecloud.com
 #
 # A field that you remove from this file keeps its value in the engine. So to end a schedule, write rotation_schedule = "".
 #

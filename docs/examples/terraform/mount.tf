@@ -12,9 +12,9 @@ variable "plugin_version" {
 }
 
 # After a change of plugin_version, the old program keeps running until you reload this mount. Avoid "vault plugin reload", whose
-# -plugin reloads the other environments too, and whose -mounts fails in the root namespace:
+# -plugin reloads the other environments too, and whose -mounts fails in the root namespace. With the mount's path in MOUNT, run:
 #
-#     vault write sys/plugins/reload/backend mounts=oracle-financials scope=global
+#     vault write sys/plugins/reload/backend mounts="${MOUNT:?}" scope=global
 #
 # For a hosted platform that asks for the version of a KV mount, such as Workato, add options = { version = "1" }.
 resource "vault_mount" "oracle_financials" {

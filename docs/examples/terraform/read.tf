@@ -24,4 +24,4 @@ ephemeral "vault_generic_secret" "oracle" {
 # A run of less than a minute can read a token in the same way. For a longer run, an administrator sets token_ttl=1h on the signer, and
 # you pass the token in an ephemeral variable:
 #
-#     export TF_VAR_oracle_token="$(vault read -field=token oracle-financials/token/gl-prod min_ttl=55m)"
+#     export TF_VAR_oracle_token="$(vault read -field=token "$MOUNT/token/gl-prod" min_ttl=55m)"

@@ -1,15 +1,16 @@
 # Vault Agent writes the credential into a file, and again after each rotation. docs/consumers.md says how soon.
 #
-# To try it, run these commands in the top folder of the package or the source. They write ~/gl-prod/credential.json. Skip the first
-# if that policy exists, because it would overwrite your changes, and the second if AppRole is enabled.
+# To try it, run these commands in the top folder of the package or the source. They write ~/gl-prod/credential.json. Set MOUNT to
+# the mount's path first. Skip the first command if that policy exists, because it would overwrite your changes, and the second if AppRole is
+# enabled.
 #
-#     oracle-financials-agent policy application gl-prod | vault policy write gl-prod-application -
+#     oracle-financials-agent policy application gl-prod --mount "$MOUNT" | vault policy write "$MOUNT-gl-prod-application" -
 #     vault auth enable approle
-#     vault write auth/approle/role/gl-application token_policies=gl-prod-application token_period=1h
-#     mkdir -p ~/gl-prod && cp docs/examples/vault-agent/gl-prod.ctmpl ~/gl-prod/
+#     vault write "auth/approle/role/${MOUNT:?}-gl-application" token_policies="$MOUNT-gl-prod-application" token_period=1h
+#     mkdir -p ~/gl-prod && sed "s#oracle-financials/#${MOUNT:?}/#" docs/examples/vault-agent/gl-prod.ctmpl > ~/gl-prod/gl-prod.ctmpl
 #     sed "s#/etc/vault-agent.d#$HOME/gl-prod#; s#/run/gl-prod#$HOME/gl-prod#" docs/examples/vault-agent/agent.hcl > ~/gl-prod/agent.hcl
-#     (umask 077 && vault read -field=role_id auth/approle/role/gl-application/role-id > ~/gl-prod/role-id)
-#     (umask 077 && vault write -f -field=secret_id auth/approle/role/gl-application/secret-id > ~/gl-prod/secret-id)
+#     (umask 077 && vault read -field=role_id "auth/approle/role/$MOUNT-gl-application/role-id" > ~/gl-prod/role-id)
+#     (umask 077 && vault write -f -field=secret_id "auth/approle/role/$MOUNT-gl-application/secret-id" > ~/gl-prod/secret-id)
 #     vault agent -config="$HOME/gl-prod/agent.hcl"
 #
 # To run it as a service, enter Vault's URL below. Give each application its own AppRole role, because retries with an outdated SecretID

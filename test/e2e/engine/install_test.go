@@ -159,11 +159,11 @@ func (s shell) with(env ...string) shell {
 	return s
 }
 
-// run runs commands, all of which must succeed, and returns their output.
+// run runs commands with MOUNT set, as the pages ask. All of them must succeed. It returns their output.
 func (s shell) run(commands string) string {
 	s.t.Helper()
 	cmd := exec.CommandContext(s.t.Context(), "/bin/sh", "-euc", commands)
-	cmd.Dir, cmd.Env = s.dir, s.env
+	cmd.Dir, cmd.Env = s.dir, s.with("MOUNT=oracle-financials").env
 	said, err := cmd.CombinedOutput()
 	if err != nil {
 		s.t.Fatalf("%s\n%v\n%s", commands, err, said)

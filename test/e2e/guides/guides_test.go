@@ -20,10 +20,11 @@ import (
 func TestMain(m *testing.M) { os.Exit(e2etest.Run(m)) }
 
 const (
-	deployPage  = "deploy/README.md"
-	installPage = "docs/install.md"
-	setupPage   = "docs/setup.md"
-	tokensPage  = "docs/move-off-passwords.md"
+	deployPage      = "deploy/README.md"
+	directoriesPage = "docs/directories.md"
+	installPage     = "docs/install.md"
+	setupPage       = "docs/setup.md"
+	tokensPage      = "docs/move-off-passwords.md"
 )
 
 const pluginName = "vault-plugin-secrets-oracle-financials"
@@ -97,7 +98,7 @@ func (r *reader) finishSetUp() {
 	r.handOutPolicies()
 	_, rest := cut(r.t, readSteps(r.t, setupPage, installer), "With a connector's guide")
 	r.follow(rest)
-	r.follow(r.steps("docs/directories.md"))
+	r.follow(r.steps(directoriesPage))
 
 	r.run("operator", "oracle-financials-agent check gl-prod")
 	r.wantIn(r.follow(section(r.t, r.steps("docs/consumers.md"), "Read the password")), r.password)
@@ -251,7 +252,7 @@ func (r *reader) renewKey() {
 // endPasswordLogins checks the runbook's command for another deadline, and the table "If Oracle ends password logins".
 func (r *reader) endPasswordLogins() {
 	runbook := e2etest.ReadAll(r.t, filepath.Join(root, "docs/runbook/tokens.md"))
-	r.run("administrator", string(regexp.MustCompile(`vault write oracle-financials/config .+`).Find(runbook)))
+	r.run("administrator", string(regexp.MustCompile(`vault write "\$MOUNT/config" .+`).Find(runbook)))
 	r.as("administrator").Read("config").Has(e2etest.Fields{"password_end_date": "2027-06-30"})
 
 	e2etest.MustDo(r.t, r.oracle.Pod().SetSwitches(oraclesim.Switches{PasswordLoginsEnded: true}))
@@ -261,11 +262,13 @@ func (r *reader) endPasswordLogins() {
 
 // checkRunbookPermissions asks Vault whether each vault command of the alerts' pages is permitted to the role that the page names.
 func (r *reader) checkRunbookPermissions() {
-	command := regexp.MustCompile(`vault (\w+)(?: -\S+)* (oracle-financials/\S+)`)
+	command := regexp.MustCompile(`vault (\w+)(?: -\S+)* "\$MOUNT(/\S+)"`)
+	checked := 0
 	for _, page := range []string{"logins", "expiry", "rotation", "tokens", "monitoring"} {
 		for _, s := range readSteps(r.t, "docs/runbook/"+page+".md", "operator") {
 			for _, found := range command.FindAllStringSubmatch(s.commands, -1) {
-				needed, path := found[1], found[2]
+				checked++
+				needed, path := found[1], r.mount+found[2]
 				switch needed {
 				case "write":
 					needed = "update"
@@ -279,6 +282,10 @@ func (r *reader) checkRunbookPermissions() {
 				}
 			}
 		}
+	}
+
+	if checked < 15 {
+		r.t.Errorf("found %d commands in the runbook, want at least 15", checked)
 	}
 }
 

@@ -28,6 +28,8 @@ const (
 	application = "2c3d4e"
 )
 
+const defaultMount = "oracle-financials"
+
 // Besides the names of the shipped Vault policies, a role is one of these.
 const (
 	anonymous = ""          // has no Vault token
@@ -40,6 +42,7 @@ type reader struct {
 	vault    *vaultdev.Server
 	oracle   *oraclesim.Server
 	dir      string
+	mount    string            // the value of MOUNT
 	password string            // the first password of every user, and the secret of every client
 	values   *strings.Replacer // replaces the example values by this test's
 	exports  string            // the export commands so far
@@ -49,7 +52,7 @@ type reader struct {
 
 func newReader(t *testing.T, start e2etest.Start) *reader {
 	t.Helper()
-	r := &reader{t: t, dir: t.TempDir(), password: e2etest.NewPassword()}
+	r := &reader{t: t, dir: t.TempDir(), mount: defaultMount, password: e2etest.NewPassword()}
 	var err error
 	r.vault, err = start(t.Context(), vaultdev.Options{})
 	e2etest.MustDo(t, err)
@@ -148,7 +151,7 @@ func (r *reader) token(role string) string {
 
 // as returns the mount as a role sees it.
 func (r *reader) as(role string) e2etest.Mount {
-	return e2etest.Mount{T: r.t, Client: r.vault.Client(), Path: "oracle-financials"}.WithToken(r.token(role))
+	return e2etest.Mount{T: r.t, Client: r.vault.Client(), Path: r.mount}.WithToken(r.token(role))
 }
 
 // shell returns a bash that runs the commands in a role, and answers a prompt with the password.
@@ -164,7 +167,7 @@ func (r *reader) shell(ctx context.Context, role, commands string) *exec.Cmd {
 func (r *reader) environment(role string) []string {
 	return []string{
 		"HOME=" + r.dir, "PATH=" + filepath.Join(r.dir, "bin") + ":" + os.Getenv("PATH"),
-		"VAULT_ADDR=" + r.vault.Address(), "VAULT_TOKEN=" + r.token(role),
+		"VAULT_ADDR=" + r.vault.Address(), "VAULT_TOKEN=" + r.token(role), "MOUNT=" + r.mount,
 	}
 }
 
@@ -183,7 +186,7 @@ func (r *reader) run(role, commands string) string {
 
 var (
 	// newEntry matches a write that names an address, to which the setup page says to add a private authority.
-	newEntry = regexp.MustCompile(`vault write oracle-financials/(integrations|directories)/([^\n]|\\\n)*url=https://\S+`)
+	newEntry = regexp.MustCompile(`vault write (oracle-financials|"\$MOUNT)/(integrations|directories)/([^\n]|\\\n)*url=https://\S+`)
 	export   = regexp.MustCompile(`(?m)^export .*\n`)
 )
 
@@ -245,7 +248,7 @@ func (r *reader) importCertificate(signer string) {
 
 // alias returns the alias of a signer's newest certificate.
 func (r *reader) alias(signer string) string {
-	return r.as("operator").Read("signers/" + signer + "/certificate").Text("alias")
+	return r.as(installer).Read("signers/" + signer + "/certificate").Text("alias")
 }
 
 func (r *reader) wantIn(output, want string) {

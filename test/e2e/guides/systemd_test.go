@@ -195,7 +195,7 @@ func (r *reader) servicesScript(monitor string) string {
 		"cd /work; cp bin/vault /usr/local/bin\n" +
 		"sed -i s,https://service.example.com,MONITOR, deploy/copies/update-example.sh\n" +
 		"sed -i 's/^listen: .*/listen: 127.0.0.1:9720/' agent.yaml; sed -i 's/^listen: .*/listen: none/' agent-erp-test.yaml\n" +
-		"export HOME=/root PATH=$PATH:/work/bin VAULT_ADDR=" + r.vault.Address() + " VAULT_TOKEN=" + r.token(installer))
+		"export HOME=/root PATH=$PATH:/work/bin MOUNT=" + r.mount + " VAULT_ADDR=" + r.vault.Address() + " VAULT_TOKEN=" + r.token(installer))
 	script.WriteString(strings.ReplaceAll(installation, "INSTALL", strings.TrimSpace(joinCommands(install))))
 	script.WriteString("{\n" + joinCommands(section(r.t, steps, "Set up the heartbeat")) + "} <<< '" + monitor + "/heartbeat'\n")
 	script.WriteString(daemonChecks)

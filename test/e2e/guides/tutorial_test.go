@@ -108,7 +108,8 @@ func (term *terminal) followTutorial(blocks []block, inbox func() []string) (com
 			if lockoutMail == "" {
 				commands += countCommands(b.text)
 			}
-			if strings.Contains(b.text, "/reconcile/") && !strings.Contains(shown, "`"+strings.TrimSpace(b.text)+"`") {
+			expanded := strings.NewReplacer("$MOUNT", defaultMount, `"`, "").Replace(strings.TrimSpace(b.text))
+			if strings.Contains(b.text, "/reconcile/") && !strings.Contains(shown, "`"+expanded+"`") {
 				t.Errorf("no output has offered the repair:\n%s", b.text)
 			}
 

@@ -74,7 +74,7 @@ func (c *company) store(suffix, username, fields string) {
 }
 
 func (c *company) connectDirectories() {
-	c.followSafely(c.steps("docs/directories.md")...)
+	c.followSafely(c.steps(directoriesPage)...)
 	c.followSafely(step{role: "operator", commands: c.patch("copy", "directory="+c.entryOfDomain("directories"))})
 }
 
