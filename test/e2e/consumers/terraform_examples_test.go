@@ -111,6 +111,12 @@ func runExamples(t *testing.T, binary string) {
 		"-var", "hand_over=true", "-var", "username=API_GL", "-var", "password=" + password, "-var", "ca_cert=" + string(pod.CACertPEM()),
 	}, where...)
 
+	// A forgotten password is an error, both without a handover and in one.
+	apply := append([]string{"apply", "-auto-approve", "-input=false"}, where...)
+	r.want(1, apply...)
+	r.want(1, append(apply, "-var", "hand_over=true", "-var", "username=API_GL", "-var", "ca_cert="+string(pod.CACertPEM()))...)
+	m.Read("integrations/gl").Want(http.StatusNotFound)
+
 	r.want(0, append([]string{"apply", "-auto-approve", "-input=false"}, handover...)...)
 	m.Read("integrations/gl").Want(http.StatusOK).Has(e2etest.Fields{"policy": "gl", "modules": []string{"GL", "AP"}, "timeout": 45})
 	m.Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"password": password, "credential_version": 1})
