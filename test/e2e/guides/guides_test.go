@@ -87,7 +87,7 @@ func (r *reader) runSetup(relay, flags string) (output string) {
 // handOutPolicies writes the Vault policies of the setup page, and the other shipped ones under the names that token expects.
 func (r *reader) handOutPolicies() {
 	r.follow(section(r.t, readSteps(r.t, setupPage, installer), "Hand out Vault policies"))
-	for _, policy := range []string{"application gl-prod", "application-token gl-prod", "proxy gl-prod", "import secret/oracle"} {
+	for _, policy := range []string{"application gl-prod", "application-token gl-prod", "proxy gl-prod", "import secret/oracle", "setup"} {
 		role, _, _ := strings.Cut(policy, " ")
 		r.run(installer, "oracle-financials-agent policy "+policy+" | vault policy write oracle-financials-"+role+" -")
 	}

@@ -76,6 +76,7 @@ func newReader(t *testing.T, start e2etest.Start) *reader {
 func exampleValues(oracle *oraclesim.Server, pod, domain string) []string {
 	return []string{
 		"DNS:" + podHost, "DNS:" + podHost,
+		"--pod " + podHost, "--pod " + atHost(oracle.URL(), pod),
 		"https://" + podHost, atHost(oracle.URL(), pod), "https://$POD", atHost(oracle.URL(), pod), podHost, pod,
 		"https://" + domainHost, atHost(oracle.DomainURL(), domain), domainHost, domain,
 		"urn:opc:resource:faaas:fa:SYSTEMurn:opc:resource:consumer::all", oracle.Pod().Domain.FusionScope(),
@@ -187,7 +188,9 @@ func (r *reader) run(role, commands string) string {
 var (
 	// newEntry matches a write that names an address, to which the setup page says to add a private authority.
 	newEntry = regexp.MustCompile(`vault write (oracle-financials|"\$MOUNT)/(integrations|directories)/([^\n]|\\\n)*url=https://\S+`)
-	export   = regexp.MustCompile(`(?m)^export .*\n`)
+	// domainSetup matches a command that connects an identity domain, and would ask for the client's secret.
+	domainSetup = regexp.MustCompile(`oracle-financials-agent setup ([^\n]|\\\n)*--domain \S+`)
+	export      = regexp.MustCompile(`(?m)^export .*\n`)
 )
 
 // withValues returns the commands with this test's values in place of the example values.
@@ -206,6 +209,7 @@ func (r *reader) follow(steps []step) string {
 	var output strings.Builder
 	for _, s := range steps {
 		commands := newEntry.ReplaceAllString(r.withValues(s.commands), "$0 ca_cert=@ca.pem")
+		commands = domainSetup.ReplaceAllString(commands, "$0 --ca-cert ca.pem --client-secret-file client-secret.txt")
 		if strings.HasPrefix(commands, "oracle-financials-agent proxy ") {
 			r.startProxy(s.role, commands)
 			continue

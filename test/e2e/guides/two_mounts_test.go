@@ -21,13 +21,16 @@ func TestGuidesLeaveProductionAlone(t *testing.T) {
 	r := newReader(t, vaultdev.StartDev)
 	r.install()
 	r.storeFirstUser()
-	r.followAsInstaller(r.steps(directoriesPage))
+	withSetup, withVault := cut(t, r.steps(directoriesPage), "The same with")
+	r.followAsInstaller(withVault)
 	production, productionPod := r.as(installer), r.oracle.Pod()
 	before := stateOf(production)
 
 	r.switchToTestMount()
 	r.storeFirstUser()
-	r.followAsInstaller(r.steps(directoriesPage))
+	r.followAsInstaller(withSetup)
+	r.as(installer).Read("integrations/gl-prod").Has(e2etest.Fields{"directory": "localhost"})
+	r.followAsInstaller(withVault)
 	r.followAsInstaller(r.steps("docs/rotation.md")[1:]) // the first rotation is refused
 
 	signer, rest := cut(t, r.steps(tokensPage), "2.")
