@@ -1,7 +1,9 @@
 # Stores a password in the engine without leaving it in a plan or a state. It needs the policy deploy/policies/operator.hcl,
 # and the variables of main.tf. Add these to its command:
 #
-#     -var hand_over=true -var username=API_GL -var password="$(cat password.txt)"
+#     -parallelism=1 -var hand_over=true -var username=API_GL -var password="$(cat password.txt)"
+#
+# Without -parallelism=1, this file and main.tf can write the integration at the same time, and the engine refuses one of them.
 #
 # An ephemeral vault_generic_endpoint writes at every run, even at terraform plan. Writing the same password again runs a
 # check. After a rotation the engine refuses the old password. So hand over once, then leave the variables out.

@@ -108,6 +108,7 @@ func runExamples(t *testing.T, binary string) {
 	r.wantPlan(1, "-var", "server_url="+pod.URL()) // the mount and the name have no defaults
 	where := []string{"-var", "mount=" + m.Path, "-var", "name=gl", "-var", "server_url=" + pod.URL()}
 	handover := append([]string{
+		"-parallelism=1",
 		"-var", "hand_over=true", "-var", "username=API_GL", "-var", "password=" + password, "-var", "ca_cert=" + string(pod.CACertPEM()),
 	}, where...)
 
