@@ -24,6 +24,8 @@ func TestGuidesLeaveProductionAlone(t *testing.T) {
 	withSetup, withVault := cut(t, r.steps(directoriesPage), "The same with")
 	r.followAsInstaller(withVault)
 	production, productionPod := r.as(installer), r.oracle.Pod()
+	ownSettings := e2etest.Fields{"allowed_hosts": "localhost,127.0.0.1,prod.invalid", "lookup_period": "5m"} // no guide writes these values
+	production.Write("config", ownSettings)
 	before := stateOf(production)
 
 	r.switchToTestMount()
