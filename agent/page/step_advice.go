@@ -46,7 +46,7 @@ func instructionFor(r statusWithMount, step estate.MigrationStep, now time.Time)
 			docsSection{"docs/runbook/logins.md", "The user is inactive, or the integration is disabled"})
 	case estate.StepHolder:
 		return instruct(estate.WatchedDeadlineAdvice+" "+estate.AfterWatchedMoveAdvice, command{},
-			docsSection{"docs/agent.md", "Watched users"})
+			docsSection{"docs/watched-users.md", "The deadline for tokens"})
 	case estate.StepSigner:
 		return signerMigrationInstruction(r)
 	case estate.StepToken:

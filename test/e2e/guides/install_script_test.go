@@ -46,8 +46,8 @@ func runInstallScenario(t *testing.T, name string) {
 	work := r.unpackForSystemd(smtpCA)
 	e2etest.MustDo(t, os.CopyFS(work+"/3edc23f3", os.DirFS("testdata/systemd/3edc23f3")))
 
-	variables := fmt.Sprintf("export HOME=/root PATH=$PATH:/work/bin VAULT_ADDR=%s VAULT_TOKEN=%s MONITOR=%s LISTEN=%s\n",
-		r.vault.Address(), r.token(installer), monitor.URL, listen.Address())
+	variables := fmt.Sprintf("export HOME=/root PATH=$PATH:/work/bin MOUNT=%s VAULT_ADDR=%s VAULT_TOKEN=%s MONITOR=%s LISTEN=%s\n",
+		r.mount, r.vault.Address(), r.token(installer), monitor.URL, listen.Address())
 	script := string(e2etest.ReadAll(t, "testdata/systemd/helpers.sh")) + string(e2etest.ReadAll(t, "testdata/systemd/"+name))
 	heartbeat := joinCommands(section(t, r.steps(deployPage), "Set up the heartbeat"))
 	runUnderSystemd(t, work, variables+strings.Replace(script, "\nHEARTBEAT\n", "\n"+heartbeat, 1))
