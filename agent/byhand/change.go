@@ -155,6 +155,8 @@ func requireChangeablePassword(s estate.Status) error {
 	switch {
 	case s.Unreadable():
 		return fmt.Errorf("storage cannot read an entry that %s needs: for the next step, run `%s`", s.Name, estate.AgentCommandLine("status", s.Mount, s.Name))
+	case s.Watched():
+		return RefuseWatched(s)
 	case s.HasClientSecret():
 		return fmt.Errorf("%s has a client secret, and no password to change: regenerate it in the identity domain, and run `%s`",
 			s.Name, shell.Mount(s.Mount).Patch("integrations/"+s.Name, "client_secret=@FILE"))
@@ -290,4 +292,12 @@ func (c *passwordChange) confirmAndEnable(ctx context.Context) (step, error) {
 	c.reenabledIntegration = true
 	c.sayf("Restart Vault Agent where it is used. Start each application only when its copy has this password.")
 	return nil, nil
+}
+
+// RefuseWatched returns an error for a watched user. Call it before ChangePassword, whose last line assumes that Vault serves a credential.
+func RefuseWatched(s estate.Status) error {
+	if !s.Watched() {
+		return nil
+	}
+	return fmt.Errorf("%s is only watched, so Vault has no password to change: change it in Fusion, and give it to whoever uses it", s.Name)
 }

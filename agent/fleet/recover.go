@@ -71,6 +71,10 @@ func signerCheckResult(signer estate.Signer, cutoff time.Time) Result {
 // another. It rotates the stored passwords without first logging in with them. A wrong password would bring the account closer to a lockout.
 // A correct password must be replaced anyway, because it also works on the pod that was copied.
 func (r Rotator) RecoverAfterPodRefresh(ctx context.Context, s estate.Status, dryRun bool) Result {
+	if s.Watched() {
+		return skipWatched(s)
+	}
+
 	settings, err := readIntegrationSettings(ctx, r.Engine, s)
 	if err != nil {
 		return Failure(err)

@@ -42,6 +42,9 @@ func ReleaseNeedsOthers(named estate.Snapshot) bool {
 // release returns the action that releases one integration, unless the release of its pod has done so.
 func release(e *engine.Client, pods podReleases, o ReleaseOptions) Action {
 	return func(ctx context.Context, selected estate.Status, dryRun bool) Result {
+		if selected.Watched() {
+			return Resultf(Unchanged, "is only watched, so Vault has no hold to lift")
+		}
 		if len(sidesToRelease(selected)) == 0 {
 			return Resultf(Unchanged, "is not held")
 		}

@@ -29,6 +29,10 @@ func (r Rotator) ReplaceLeakedSecretsAction(ctx context.Context, mounts []estate
 
 	return func(ctx context.Context, s estate.Status, dryRun bool) Result {
 		directories := directoryWarnings[s.Mount][s.ServerURL]
+		if s.Watched() {
+			return skipWatched(s).withWarnings(directories...)
+		}
+
 		settings, err := readIntegrationSettings(ctx, r.Engine, s)
 		if err != nil {
 			return Failure(err).withWarnings(directories...)

@@ -20,6 +20,11 @@ type RetireOptions struct {
 // Retire returns the action that removes the passwords of an integration whose tokens work.
 func Retire(e *engine.Client, o RetireOptions) Action {
 	return func(ctx context.Context, s estate.Status, dryRun bool) Result {
+		if s.Watched() {
+			return Resultf(Skipped, "is only watched, so Vault has no password to retire, and the one in Oracle stays valid: "+
+				"leave it out or, if nobody needs the user any more, deactivate it in Fusion")
+		}
+
 		var response struct {
 			Result string                   `json:"result"`
 			Users  []userInvalidationResult `json:"users"`
@@ -70,7 +75,7 @@ func RetireQuestion(selected []estate.Status, now time.Time) string {
 	var all, brief []string
 	for _, s := range selected {
 		all = append(all, s.Name)
-		if s.Access != account.AccessToken && !s.Usage.ToAccount().TokenReads.CoversWindow(now) {
+		if s.Access != account.AccessToken && !s.Watched() && !s.Usage.ToAccount().TokenReads.CoversWindow(now) {
 			brief = append(brief, s.Name)
 		}
 	}

@@ -48,6 +48,10 @@ func (r Rotator) rotateOnce(ctx context.Context, s estate.Status, withoutPasswor
 	switch {
 	case err != nil:
 		return Failure(err)
+	case s.Watched() && withoutPassword == Skipped:
+		return Resultf(Skipped, watchedAdvice)
+	case s.Watched():
+		return Resultf(Unchanged, "is only watched, so Vault has no password to rotate")
 	case s.HasClientSecret():
 		return Resultf(withoutPassword, "has a client secret, which the engine does not regenerate")
 	case !settings.HasPassword && withoutPassword == Skipped:

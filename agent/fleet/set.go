@@ -12,6 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/internal/input"
+	"vault-plugin-secrets-oracle-financials/internal/prose"
 )
 
 // SettableFields returns the fields that Set accepts. Secrets are excluded because command lines are visible to other users.
@@ -64,8 +65,8 @@ func ParseAssignments(args []string) (names []string, fields engine.Fields, err 
 	return names, fields, nil
 }
 
-// Set returns the action that patches fields, unless the integration has these values already.
-func Set(e *engine.Client, fields engine.Fields) Action {
+// Set returns the action that patches fields of an integration of the selection, unless it has these values already.
+func Set(e *engine.Client, fields engine.Fields, selection Selection) Action {
 	return func(ctx context.Context, s estate.Status, dryRun bool) Result {
 		if signer := fields["signer"]; s.HasClientSecret() && signer != nil && signer != "" {
 			return Resultf(Unchanged, "has a client secret in place of a signer, so nothing was set")
@@ -79,6 +80,14 @@ func Set(e *engine.Client, fields engine.Fields) Action {
 		changed := ChangedFields(stored, fields)
 		if len(changed) == 0 {
 			return Resultf(Unchanged, "has these values already")
+		}
+		if refused := fieldsNeedingLogin(fields); s.Watched() && len(refused) > 0 {
+			// A wider selection must be able to succeed although some are watched, unless they miss a change that they could have.
+			onlyRefused := !slices.ContainsFunc(changed, func(field string) bool { return !slices.Contains(refused, field) })
+			if onlyRefused && !selection.NamesExactly(s) {
+				return Resultf(Unchanged, "is only watched, so it takes no %s", strings.Join(refused, " or "))
+			}
+			return Resultf(Skipped, "is only watched, so nothing was set: leave out %s, or store its password first", prose.And(refused))
 		}
 
 		patch := Send(e.Patch)
@@ -109,7 +118,7 @@ func Set(e *engine.Client, fields engine.Fields) Action {
 // the engine cannot rule out without asking the directory for the password's age.
 func planSet(s estate.Status, fields engine.Fields, changed []string) Result {
 	result := Resultf(Planned, "would set %s", strings.Join(changed, ", "))
-	automatic := !s.RotationOff()
+	automatic := !s.RotationOff() && !s.Watched()
 	if value, given := fields["auto_rotate"]; given {
 		automatic = value != false
 	}

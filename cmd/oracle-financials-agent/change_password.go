@@ -94,6 +94,9 @@ func (s *settings) changePassword(cmd *cobra.Command, args []string) error {
 	if len(t.selected) > 1 {
 		return fmt.Errorf("change-password changes one integration at a time: choose one of %s", t)
 	}
+	if err := byhand.RefuseWatched(t.selected[0]); err != nil {
+		return err
+	}
 
 	// If the pod refuses several users, this password may be right.
 	symptom := t.selected[0].Symptom()

@@ -21,7 +21,10 @@ const checkTime = 15 * time.Minute
 func checkCommand(s *settings) *cobra.Command {
 	var selection fleet.Selection
 	plan := s.onSelection(&selection, nil, func(ctx context.Context, c *connection, t targets) ([]fleet.Result, error) {
-		return c.runTasks(ctx, fleet.Tasks(t.selected, func(context.Context, estate.Status, bool) fleet.Result {
+		return c.runTasks(ctx, fleet.Tasks(t.selected, func(_ context.Context, status estate.Status, _ bool) fleet.Result {
+			if status.Watched() {
+				return fleet.Resultf(fleet.Planned, "would ask the directory %s, and send no login", status.Directory)
+			}
 			return fleet.Resultf(fleet.Planned, "would log in once, if the lockout guard allows it")
 		})), nil
 	})
@@ -31,7 +34,8 @@ func checkCommand(s *settings) *cobra.Command {
 		Short: "Check integrations in Oracle now, each with one login",
 		Long: `Verifies each credential now. A check logs in to Oracle once, and reads one row from each finance
 module. After a failed login, the lockout guard holds further logins, so that Oracle does not lock
-the account. If one check fails, the others continue.
+the account. If one check fails, the others continue. For a watched user, a check only asks the
+identity domain, and sends no login.
 
 A check has no result if Oracle does not respond, or if the guard allows no login. The command then
 says why on standard error, and does not show the integration as ok. It exits with 3, unless an

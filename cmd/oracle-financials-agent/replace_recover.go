@@ -20,6 +20,7 @@ of a pair, and the password of its proxy. Applications fail until they read the 
 Former standby accounts and users with only tokens still have passwords in Oracle, which Vault no
 longer stores. The command replaces these with passwords that nobody knows. If a password that the
 integration once served may still work, the command names the user and does not exit with 0.
+It does the same for a watched user, whose password you have to change in Fusion.
 
 The command cannot regenerate a client secret. It names each one that may have leaked, and exits
 with 0 only after a new secret has been stored and has worked. If you have stored the new secret
@@ -57,7 +58,8 @@ func recoverCommand(s *settings) *cobra.Command {
 		Short: "Restore access to a pod after an environment refresh",
 		Long: `Gives every account of one pod a new password through its directory, so that no password that was
 copied from the source pod works any more. This includes held accounts, both accounts of a pair,
-former standby accounts, and users with only tokens. A client secret stays as it is.
+former standby accounts, and users with only tokens. A client secret stays as it is. The command
+skips a watched user, whose password you have to change in Fusion, and then does not exit with 0.
 
 The command also tests signers, tokens and modules. If a directory cannot log in, or a user or a
 role is missing, it says how to repair that. docs/runbook/incidents.md has the whole procedure.

@@ -17,7 +17,7 @@ func retireCommand(s *settings) *cobra.Command {
 		Long: `Removes each integration's password from Vault for good, so that applications can use only tokens.
 The standby account of a pair is removed too. The command skips an integration unless its
 applications have read tokens, and not the password, in the last 35 days. If you know that nothing
-needs such a password, name its integration and add --force.
+needs such a password, name its integration and add --force. A watched user is always skipped.
 
 Oracle still accepts a password that was only removed from Vault. With --invalidate, the engine also
 sets a password in Oracle that nobody knows, and verifies the change with one login. It does the

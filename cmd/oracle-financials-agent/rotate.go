@@ -44,9 +44,9 @@ and --output json: the field result is then "done" only after a rotation.
 
 With any other selection, or with --before, the command prints one result for each integration. It
 leaves out those that were rotated in the last 12h, or after the time in --before, so that a second
-run does only the remaining work. An integration without a password is skipped if you name it, which
-fails the command, and is otherwise left unchanged. The time limit and the exit codes below apply to
-this form.`
+run does only the remaining work. An integration without a password, such as a watched user, is
+skipped if you name it, which fails the command, and is otherwise left unchanged. The time limit and
+the exit codes below apply to this form.`
 
 func rotateCommand(s *settings) *cobra.Command {
 	var selection fleet.Selection

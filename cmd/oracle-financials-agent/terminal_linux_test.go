@@ -9,6 +9,10 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"vault-plugin-secrets-oracle-financials/agent/output"
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
 // terminal opens a pseudo-terminal. What is written to screen can be read from keyboard.
@@ -59,6 +63,21 @@ func TestChangePasswordRefusesOlderEngine(t *testing.T) {
 	_, screen := terminal(t, 80)
 	defer screen.Close()
 	newWatchedMount(t).wantRefusalOfOlderEngine(t, screen, "change-password gl --timeout 30s")
+}
+
+func TestChangePasswordRefusesWatchedUser(t *testing.T) {
+	_, screen := terminal(t, 80)
+	defer screen.Close()
+	m := newWatchedMount(t)
+	mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: "API_VENDOR", Password: mounttest.Password}))
+	gl := m.Read("integrations/gl")
+	m.Put("integrations/vendor", map[string]any{"server_url": gl["server_url"], "directory": gl["directory"], "username": "API_VENDOR", "watch_only": true})
+
+	stderr, code := m.run(t, screen, "change-password vendor --timeout 30s")
+
+	if code != output.ExitUnknown || !strings.Contains(stderr, "only watched") || strings.Count(stderr, "\n") != 1 || len(m.writes) > 0 {
+		t.Errorf("got exit code %d, %q and the writes %v, want 3, one line and no write", code, stderr, m.writes)
+	}
 }
 
 const twoIntegrations = `{"data":{"generated_time":"@now@","revision":"A-1","full":true,"counts":{"ok":1,"locked":1},"integrations":[
