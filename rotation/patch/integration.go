@@ -146,7 +146,7 @@ func (p Integration) draft(old store.IntegrationEntry, now time.Time, random sec
 	old = p.abandonRotationIfRetiring(old)
 
 	d := &integrationDraft{patch: p, old: old, now: now, freshProxyPassword: random}
-	d.FromImportCommand = p.isFromImportCommand()
+	d.FromImportCommand = p.isFromImportCommand(old)
 	// The cas of an import is no confirmation, because an import may be repeated for months from the same outdated file.
 	d.MayTryReplacedPassword = p.CAS.HasValue() && !d.FromImportCommand
 	d.Entry = old.Clone()

@@ -103,10 +103,11 @@ func checkReadOnlyField[T comparable](name string, f Field[T], stored T) error {
 	return nil
 }
 
-// isFromImportCommand reports whether the write comes from the agent's import command, which sends either if_refused, or cas=0 with
-// auto_rotate=false.
-func (p Integration) isFromImportCommand() bool {
-	return p.ReplaceOnlyIfRefused || (p.CAS == Set(0) && p.AutoRotate == Set(false))
+// isFromImportCommand reports whether the write comes from the agent's import command, which sends either if_refused, or cas with
+// auto_rotate=false for a user who has no stored login yet.
+func (p Integration) isFromImportCommand(old store.IntegrationEntry) bool {
+	hasNoLogin := p.CAS == Set(0) || (p.CAS.HasValue() && old.Watched())
+	return p.ReplaceOnlyIfRefused || (hasNoLogin && p.AutoRotate == Set(false))
 }
 
 // applyRetryRefused handles a write with if_refused that sends the stored password again, although Oracle has refused it. With
