@@ -86,7 +86,7 @@ func (r Record) withNextCheckSlot(s Snapshot, now time.Time) Record {
 	r.HadCheckGap = r.hasCheckGap(now)
 	r.SlotComputedAt = now
 	r.CheckScheduleKey = s.Policy.CheckScheduleKey()
-	r.NextCheckSlot = s.Policy.NextCheckSlot(s.Integration.Name, now)
+	r.NextCheckSlot = s.checkSlotAfter(now)
 	return r
 }
 

@@ -82,7 +82,7 @@ func (s Snapshot) NextCheckSlot(now time.Time) time.Time {
 
 	slot := r.NextCheckSlot
 	if r.CheckScheduleKey != s.Policy.CheckScheduleKey() || slot.IsZero() {
-		slot = s.Policy.NextCheckSlot(s.Integration.Name, base)
+		slot = s.checkSlotAfter(base)
 	}
 	return earliestNonZero(slot, s.moduleRetryAt(now))
 }

@@ -49,6 +49,18 @@ func (p Policy) NextCheckSlot(name string, base time.Time) time.Time {
 	return time.Time{}
 }
 
+// checkSlotAfter returns the time of the integration's first scheduled check after base. Each watched user has a fixed place in the period.
+// An import stores a thousand of them in a minute, and their checks would otherwise all reach the identity domain together.
+func (s Snapshot) checkSlotAfter(base time.Time) time.Time {
+	p := s.Policy
+	if !s.Integration.Watched || p.CheckSchedule != "" {
+		return p.NextCheckSlot(s.Integration.Name, base)
+	}
+
+	offset := staggerOffset(s.Integration.Name, p.CheckPeriod)
+	return base.Add(-offset).Truncate(p.CheckPeriod).Add(p.CheckPeriod + offset).UTC()
+}
+
 // staggerOffset maps a name to a duration from 0 up to, but not including, width.
 func staggerOffset(name string, width time.Duration) time.Duration {
 	if width <= 0 {
