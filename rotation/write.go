@@ -185,8 +185,11 @@ func mustEnforceSignerPod(old, next store.IntegrationEntry) bool {
 }
 
 // bindSignerAndDirectoryPods makes an integration's signer and directory store which pods they serve, unless they have done so. They derive
-// those pods from their integrations, so a write or deletion of one could otherwise change the result.
+// those pods from their integrations, so a write or deletion of one could otherwise change the result. A watched user has no part in that.
 func (w *Writer) bindSignerAndDirectoryPods(ctx context.Context, entry store.IntegrationEntry) error {
+	if entry.Watched() {
+		return nil
+	}
 	return cmp.Or(w.tokens.BindSignerPod(ctx, entry.Signer), w.store.BindDirectoryPods(ctx, entry.Directory))
 }
 

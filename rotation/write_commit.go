@@ -22,8 +22,10 @@ func (w *Writer) commit(ctx context.Context, p plannedWrite, logins loginResults
 		return w.putIntegration(ctx, tx, p, logins)
 	}
 	afterUnlock := func(result IntegrationWriteResult) IntegrationWriteResult {
-		w.tokens.TryBindSignerPod(ctx, p.Entry.Signer)
-		w.store.TryBindDirectoryPods(ctx, p.Entry.Directory)
+		if !p.Entry.Watched() {
+			w.tokens.TryBindSignerPod(ctx, p.Entry.Signer)
+			w.store.TryBindDirectoryPods(ctx, p.Entry.Directory)
+		}
 		result.Warnings = append(result.Warnings, w.allowUntriedPasswordsOnce(ctx, p, logins)...)
 		return result
 	}

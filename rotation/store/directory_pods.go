@@ -65,9 +65,10 @@ func (c *Cache) podsForUnboundDirectory(name string) (pods []string, found bool)
 		return nil, false
 	}
 
+	// Watched users never log in, so a directory with only such users stays unbound, and each call would read the snapshots of all of them.
 	upgraded := directory.Entry.BoundPodURLs == nil
 	pods = []string{}
-	for _, integration := range c.integrationsUsingDirectory(name) {
+	for _, integration := range c.NamesWith(func(e IntegrationEntry) bool { return e.Directory == name && !e.Watched() }) {
 		entry, _ := c.EntryOf(integration)
 		snapshot, _ := c.Snapshot(integration)
 		loggedIn := slices.ContainsFunc(entry.Logins(), func(l LoginWithFieldNames) bool { return l.AnyPasswordEverWorked }) ||
