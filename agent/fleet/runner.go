@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/agent/engine"
@@ -81,10 +82,11 @@ func (r Runner) Run(ctx context.Context, tasks []Task) []Result {
 		}
 		close(queue)
 
+		var successes atomic.Int64
 		for range max(r.Limits.MaxConcurrentTasksPerPod, 1) {
 			workers.Go(func() {
 				for i := range queue {
-					results[i] = r.runWithBackoff(ctx, tasks[i], slots)
+					results[i] = r.runWithBackoff(ctx, tasks[i], slots, &successes)
 					results[i].Mount = tasks[i].Mount
 					results[i].Name = tasks[i].Name
 				}
@@ -103,17 +105,28 @@ const (
 	lastBackoff  = 32 * time.Second
 )
 
-// runWithBackoff runs a task, and retries it after Oracle's 429. Waiting for a retry does not delay the tasks for other pods.
-func (r Runner) runWithBackoff(ctx context.Context, task Task, slots chan struct{}) Result {
+// runWithBackoff runs a task, and retries it after Oracle's 429. Waiting for a retry does not delay the tasks for other pods. The
+// counter holds the successes of the pod's tasks. While it grows, other tasks use up the rate limit, so this one does not give up.
+func (r Runner) runWithBackoff(ctx context.Context, task Task, slots chan struct{}, successes *atomic.Int64) Result {
 	if r.Progress != nil && ctx.Err() == nil {
 		defer r.Progress(task.Name)
 	}
 
+	seen := successes.Load()
 	for delay := firstBackoff; ; delay *= 2 {
 		slots <- struct{}{}
 		result := r.runOnce(ctx, task)
 		<-slots
-		if result.Outcome.Succeeded() || !result.throttledByOracle || delay > lastBackoff || !clock.Sleep(ctx, delay) {
+		if result.Outcome.Succeeded() {
+			successes.Add(1)
+			return result
+		}
+
+		if latest := successes.Load(); delay > lastBackoff && latest > seen {
+			seen = latest
+			delay = firstBackoff
+		}
+		if !result.throttledByOracle || delay > lastBackoff || !clock.Sleep(ctx, delay) {
 			return result
 		}
 	}

@@ -85,6 +85,31 @@ func TestRunnerRetriesOnlyAfterRateLimit(t *testing.T) {
 	}
 }
 
+func TestThrottledTaskWaitsWhileOthersSucceed(t *testing.T) {
+	t.Parallel()
+	var throttled engine.Fault
+	throttled.Throttled = true
+
+	for lasts, want := range map[time.Duration]Outcome{5 * time.Minute: Done, time.Hour: Failed} {
+		synctest.Test(t, func(t *testing.T) {
+			start := time.Now()
+			unlucky := Task{Pod: "a", Run: func(context.Context, bool) Result {
+				if time.Since(start) < lasts {
+					return Failure(&throttled)
+				}
+				return Result{Outcome: Done}
+			}}
+
+			runner := Runner{Limits: ConcurrencyLimits{MaxConcurrentTasks: 2, MaxConcurrentTasksPerPod: 2}}
+			results := runner.Run(t.Context(), append([]Task{unlucky}, oneSecondTasks(300, "a")...))
+
+			if got := results[0].Outcome; got != want {
+				t.Errorf("throttled for %s, while others succeed for 5m: got %s, want %s", lasts, got, want)
+			}
+		})
+	}
+}
+
 func TestRerunStartsWithUnfinishedTasks(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
