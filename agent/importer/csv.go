@@ -31,6 +31,8 @@ type sheet struct {
 	format         format
 	columnsByField map[string][]int
 
+	isHeadingGuessed bool // the file is a list, whose heading is neither username nor the label in --map
+
 	fieldsByColumn       []string              // the field that is read from each column, or ""
 	urlColumnLikelihoods []urlColumnLikelihood // by column index
 	cyberArkColumns      map[string][]int      // the columns "port" and "secrettype" of CyberArk
@@ -55,11 +57,14 @@ func ReadCSV(data []byte, o Options) (ParsedSource, error) {
 	}
 
 	s, err := o.findHeader(text)
+	if err == nil && o.mayBeList(s) {
+		s, err = o.findListHeading(text)
+	}
 	if err != nil {
 		return ParsedSource{}, err
 	}
 	if err := s.checkHeader(o); err != nil {
-		return ParsedSource{}, err
+		return ParsedSource{}, o.withListAdvice(err, text)
 	}
 
 	s.text = text[:s.headerEnd] + s.format.toStandardCSV(text[s.headerEnd:])
@@ -67,11 +72,13 @@ func ReadCSV(data []byte, o Options) (ParsedSource, error) {
 	return s.readRows(o)
 }
 
+func usualSeparators() []string { return []string{",", ";", "\t", "|"} }
+
 // findHeader detects the separator and the header row by trying each separator on the first rows. It prefers a row with both a user name
-// column and a password column, and then the row that matches the most field names.
+// column and a password column, then one with a user name column, and then the row that matches the most field names.
 func (o Options) findHeader(text string) (sheet, error) {
 	// A file may name its separator, which is then tried first.
-	separators := []string{",", ";", "\t", "|"}
+	separators := usualSeparators()
 	if m := separatorLine.FindStringSubmatch(text); m != nil {
 		separators = slices.Insert(separators, 0, m[1])
 	}
@@ -113,6 +120,9 @@ func (s *sheet) hasBetterHeader(other *sheet) bool {
 	if s.hasLogin() != other.hasLogin() {
 		return s.hasLogin()
 	}
+	if s.hasColumnFor(fieldUsername) != other.hasColumnFor(fieldUsername) {
+		return s.hasColumnFor(fieldUsername)
+	}
 	// A row with a client secret column beats a row that matches no field, so that checkHeader can explain how to store client secrets.
 	if len(other.columnsByField) == 0 && s.hasClientSecret() {
 		return true
@@ -135,7 +145,8 @@ func (s *sheet) checkHeader(o Options) error {
 
 	// Report client secrets first. The errors below advise --map password=COLUMN, which would lead people to import a client secret as a
 	// password, and so send it to the pod.
-	hasUsers := s.hasColumnFor(fieldUsername) && (s.hasColumnFor(fieldPassword) || given(fieldSigner))
+	needsPassword := !given(fieldSigner) && !o.watches()
+	hasUsers := s.hasColumnFor(fieldUsername) && (s.hasColumnFor(fieldPassword) || !needsPassword)
 	if !hasUsers && s.hasClientSecret() {
 		return fmt.Errorf("the header in row %d has client secrets, which import does not take: store each with "+
 			"`vault write MOUNT/integrations/NAME server_url=ADDRESS client_id=ID client_secret=@FILE token_url=DOMAIN scope=SCOPE`, "+
@@ -162,10 +173,10 @@ func (s *sheet) checkHeader(o Options) error {
 		case f.name == fieldURL && !given(fieldURL):
 			return fmt.Errorf("the header in row %d has no server_url: add --map server_url=COLUMN, "+
 				"or --set server_url=ADDRESS if every row is a user of that pod", s.headerRow)
-		case f.name == fieldPassword && s.format.name == cyberArk && !given(fieldSigner):
+		case f.name == fieldPassword && s.format.name == cyberArk && needsPassword:
 			return fmt.Errorf("the header in row %d has no password, like CyberArk's reports: add --map password=COLUMN, "+
 				"or --set signer=NAME to import users with tokens only", s.headerRow)
-		case f.name == fieldUsername, f.name == fieldPassword && !given(fieldSigner):
+		case f.name == fieldUsername, f.name == fieldPassword && needsPassword:
 			return fmt.Errorf("the header in row %d has no %s: add --map %[2]s=COLUMN", s.headerRow, f.name)
 		}
 	}
@@ -212,7 +223,7 @@ func (s *sheet) readRows(o Options) (ParsedSource, error) {
 		}
 
 		// A login above the header is reported, so that it is not left out silently.
-		if row.number < s.headerRow && s.resemblesRow(row.cells) {
+		if row.number < s.headerRow && (s.resemblesRow(row.cells) || (o.watches() && s.resemblesWatchedRow(row.cells))) {
 			err := skipf("looks like a login, but is above the header in row %d: move the header to the top", s.headerRow)
 			source.Users = append(source.Users, s.newFailedUser(o, row, err))
 		}
@@ -236,6 +247,7 @@ func (s *sheet) readRows(o Options) (ParsedSource, error) {
 		return ParsedSource{}, errors.New("the file has a header but no users: check that the right sheet was saved")
 	}
 
+	s.noteHeadingDoubts(&source)
 	if s.format.isPasswordManager() {
 		o.skipPossibleNonPodLogins(source.Users)
 	}

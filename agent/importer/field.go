@@ -1,8 +1,8 @@
 // Package importer reads integration users from CSV files and from Vault's KV engine, and decides which of them to create.
 //
 // Any cell may hold a password, because columns can be shifted or mislabelled. So messages give the position of a value and never
-// the value. An import changes nothing stored except a password that Oracle refuses, so repeating it cannot undo a rotation,
-// a retirement or any other change.
+// the value. An import stores a password for an existing user only if Oracle refuses the stored one, or if the user is only watched.
+// So repeating it cannot undo a rotation, a retirement or any other change.
 package importer
 
 import (
@@ -38,6 +38,9 @@ const (
 	fieldSigner          = "signer"
 	fieldOwner           = "owner"
 	fieldDescription     = "description"
+	fieldDirectory       = "directory"
+	fieldModules         = "modules"
+	fieldProxyURL        = "proxy_url"
 )
 
 // An importableField is a value that an import can set.
@@ -56,15 +59,15 @@ func (o Options) fields() []importableField {
 		{fieldDate, "passwordset passwordsetdate passwordchanged passwordlastchanged", o.parseDate},
 		{fieldOwner, "", collapseToLine},
 		{fieldDescription, "", collapseToLine},
-		{"modules", "module", parseModules},
+		{fieldModules, "module", parseModules},
 		{"policy", "", parseName},
-		{"directory", "", parseName},
+		{fieldDirectory, "", parseName},
 		{fieldSigner, "", parseName},
 		{fieldStandbyUsername, "standbyuser", ParseUsername},
 		{fieldStandbyPassword, "", CheckPassword},
 		{"timeout", "oraclefinancialstimeout", parseTimeout},
 		{"retry_attempts", "oraclefinancialsretryattempts", func(text string) (string, error) { return parseNumber(text, 0, 10) }},
-		{"proxy_url", "", collapseToLine},
+		{fieldProxyURL, "", collapseToLine},
 		{"ca_cert", "", parseCACert},
 	}
 }
@@ -121,6 +124,10 @@ func (o Options) matchLabels(labels []string) map[string][]int {
 
 // validate returns an error for a mistake in the flags --set, --map, --date-order or --name.
 func (o Options) validate() error {
+	if err := o.validateWatchOnly(); err != nil {
+		return err
+	}
+
 	var names []string
 	for _, f := range o.fields() {
 		names = append(names, f.name)
@@ -136,6 +143,7 @@ func (o Options) validate() error {
 		}
 	}
 
+	names = append(names, watchOnly)
 	for _, name := range slices.AppendSeq(slices.Collect(maps.Keys(o.DefaultsByField)), maps.Keys(o.LabelsByField)) {
 		switch {
 		case slices.Contains(names, name):

@@ -31,6 +31,9 @@ func (t *targetMount) warnOfUnstoredValues(ctx context.Context, u User, s estate
 		}
 	}
 
+	if u.declinesDirectory() {
+		settings[fieldDirectory] = ""
+	}
 	if len(settings) == 0 {
 		return result
 	}

@@ -129,9 +129,9 @@ func holdsUserAndPassword(v kvSecretValue) bool {
 }
 
 // containLogin reports whether the keys seem to hold a login: a password, a value with both user name and password, or a user name with a
-// possible password. With a signer, a user name is enough.
-func (k kvLoginKeyPaths) containLogin(hasSigner bool) bool {
-	return len(k.passwordPaths)+len(k.userAndPasswordPaths) > 0 || (len(k.usernamePaths) > 0 && (hasSigner || len(k.possiblePasswordPaths) > 0))
+// possible password. With a signer or for a watched user, a user name is enough.
+func (k kvLoginKeyPaths) containLogin(needsNoPassword bool) bool {
+	return len(k.passwordPaths)+len(k.userAndPasswordPaths) > 0 || (len(k.usernamePaths) > 0 && (needsNoPassword || len(k.possiblePasswordPaths) > 0))
 }
 
 // importAdvice returns a message that names the keys of the login, and says how to import it. The data argument is the secret's content.

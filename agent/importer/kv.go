@@ -223,10 +223,13 @@ func (r *kvReader) addSecret(name, defaultName string, data map[string]any) {
 		}
 	}
 	otherLogin := findKVLoginKeyPaths(notImported)
+	if paths := slices.Concat(otherLogin.passwordPaths, otherLogin.userAndPasswordPaths); len(paths) > 0 {
+		rec.unreadPasswordAt = "key " + paths[0]
+	}
 
 	if matches[fieldUsername] == nil && matches[fieldPassword] == nil {
-		hasSigner := r.options.DefaultsByField[fieldSigner] != "" || matches[fieldSigner] != nil
-		if otherLogin.containLogin(hasSigner) {
+		needsNoPassword := r.options.watches() || r.options.DefaultsByField[fieldSigner] != "" || matches[fieldSigner] != nil
+		if otherLogin.containLogin(needsNoPassword) {
 			r.parsed.Users = append(r.parsed.Users, User{Where: where, Err: skipf("%s", otherLogin.importAdvice(data))})
 		} else {
 			r.parsed.Notes = append(r.parsed.Notes, where+" has no user and was skipped")
@@ -285,7 +288,7 @@ func kvText(field string, value any) (text string, ok bool) {
 		for _, item := range value {
 			text += fmt.Sprint(item) + ","
 		}
-		return text, field == "modules"
+		return text, field == fieldModules
 	}
 
 	return "", value == nil

@@ -64,6 +64,10 @@ func (s *sheet) newRecord(where string, cells []string) record {
 	}
 
 	for i, text := range cells {
+		if r.unreadPasswordAt == "" && s.isUnreadPassword(trim(text), i) {
+			r.unreadPasswordAt = columnName(i)
+		}
+
 		c := cell{text: text, urlColumnLikelihood: addressPossible}
 		if i < len(s.header) {
 			c.urlColumnLikelihood = s.urlColumnLikelihoods[i]
@@ -90,6 +94,16 @@ func (s *sheet) newRecord(where string, cells []string) record {
 		}
 	}
 	return r
+}
+
+// isUnreadPassword reports whether text seems to be a password in a column from which no field is read. The other columns of a password
+// manager's export hold identifiers that may resemble passwords, so only their label counts.
+func (s *sheet) isUnreadPassword(text string, column int) bool {
+	if column >= len(s.header) || s.fieldsByColumn[column] != "" || !input.ResemblesWeakPassword(text) {
+		return false
+	}
+	isWord := !strings.ContainsAny(text, " /") && !mailAddress.MatchString(text)
+	return isPasswordLabel(s.header[column]) || (isWord && input.ResemblesPassword(text) && !s.format.isPasswordManager())
 }
 
 // newFailedUser returns a User with Err set, for a row that cannot be read with certainty. It keeps the logins that the row may hold, so
@@ -144,6 +158,12 @@ func (s *sheet) resemblesRow(cells []string) bool {
 	isMixed := strings.ContainsFunc(password, unicode.IsDigit) && strings.ContainsFunc(password, unicode.IsLetter)
 	return len(password) >= input.MinPassword && isMixed &&
 		!resemblesUsername(password) && !ldapPart.MatchString(password) && !mailAddress.MatchString(password)
+}
+
+// resemblesWatchedRow reports whether cells have a user name in its column that is unlikely to be a word of a title.
+func (s *sheet) resemblesWatchedRow(cells []string) bool {
+	username := trim(s.value(cells, fieldUsername))
+	return usernameShape.MatchString(username) && (!plainWords.MatchString(username) || username == strings.ToUpper(username))
 }
 
 var mailAddress = regexp.MustCompile(`^[\w.+-]+@([\w-]+\.)+\pL{2,}$`)

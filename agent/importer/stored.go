@@ -47,12 +47,24 @@ func (u User) passwordField(id account.ID) string {
 	return ""
 }
 
-// replaceRefusedPasswords handles a user that is already stored. It replaces a password only if Oracle refuses the stored one.
-func (t *targetMount) replaceRefusedPasswords(ctx context.Context, u User, s estate.Status, dryRun bool) fleet.Result {
-	if s.Unreadable() {
-		return fleet.UnreadableResult(s)
+// update handles a user that is already stored.
+func (t *targetMount) update(ctx context.Context, u User, s estate.Status, dryRun bool) fleet.Result {
+	var result fleet.Result
+	switch {
+	case s.Unreadable():
+		result = fleet.UnreadableResult(s)
+	case u.watched:
+		result = alreadyStoredResult(s)
+	case s.Watched():
+		return t.giveLogin(ctx, u, s, dryRun)
+	default:
+		result = t.replaceRefusedPasswords(ctx, u, s, dryRun)
 	}
+	return fleet.Combine([]fleet.Result{result, t.warnOfUnstoredValues(ctx, u, s)})
+}
 
+// replaceRefusedPasswords replaces each password of a stored login that Oracle refuses.
+func (t *targetMount) replaceRefusedPasswords(ctx context.Context, u User, s estate.Status, dryRun bool) fleet.Result {
 	stored := storedAccounts(s)
 	if s.Access == account.AccessToken {
 		if stored[0].CannotLogIn() {

@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
@@ -28,6 +29,7 @@ type targetMount struct {
 	mount         string
 	retryRefused  bool
 	accounts      map[account.ID]estate.Status // the integration of each account
+	directories   []estate.Directory
 	nameAllocator *nameAllocator
 }
 
@@ -41,54 +43,75 @@ func Import(
 		mount:         mount.Path,
 		retryRefused:  retryRefused,
 		accounts:      ByAccount(mount.Statuses),
+		directories:   mount.Directories,
 		nameAllocator: newNameAllocator(mount, source.Users),
 	}
 
-	tasks := make([]fleet.Task, len(source.Users))
-	for i, u := range source.Users {
-		tasks[i] = fleet.Task{Mount: t.mount, Name: u.Where, Pod: u.serverURL(), Run: t.planUserImport(ctx, u)}
-	}
-
-	// Each task is named after its row or KV path. Its result gets the integration's name instead, unless that name may be a misplaced
-	// password.
-	report := fleet.Report{Results: run(ctx, tasks), Notes: source.Notes}
-	importsAny := false
-	for i, u := range source.Users {
-		result := &report.Results[i]
-		switch s, found := t.integrationOf(u); {
-		case found:
-			result.Name = s.Name
-		case result.Outcome == fleet.Done:
-			result.Name = u.integrationName()
-			importsAny = true
-		case result.Outcome == fleet.Planned:
-			result.Name = cmp.Or(u.nameUnlessPasswordLike(), u.Where)
-			importsAny = true
-		default:
-			result.Name = cmp.Or(u.nameForFailureMessage(), u.Where)
+	users := slices.Clone(source.Users)
+	tasks := make([]fleet.Task, len(users))
+	for i, u := range users {
+		if _, stored := t.integrationOf(u); !stored && u.Err == nil && !u.hostDisallowed {
+			users[i] = t.withPodDirectory(u)
 		}
-
-		result.Warnings = slices.Concat(u.Warnings, result.Warnings)
-		if result.Name != u.Where {
-			result.Message = u.Where + ": " + result.Message
-		}
+		tasks[i] = fleet.Task{Mount: t.mount, Name: u.Where, Pod: u.serverURL(), Run: t.planUserImport(ctx, users[i])}
 	}
 
-	if importsAny {
-		report.Notes = append(report.Notes, "Imported users do not rotate. Once the applications of a user read from this engine, "+
-			"docs/rotation.md shows how to schedule its rotation.")
+	results := run(ctx, tasks)
+	for i, u := range users {
+		results[i] = t.labelResult(u, results[i])
 	}
-	if slices.ContainsFunc(source.Users, t.getsDefaultModule) {
-		report.Notes = append(report.Notes, "The engine tries only the module GL for users without modules, and refuses those that may not read it. "+
-			"Name other modules in a column or key called modules, or with a flag such as --set modules=AP.")
-	}
-	return report
+	return fleet.Report{Results: results, Notes: slices.Concat(source.Notes, t.notesOnNewLogins(users, results))}
 }
 
-// getsDefaultModule reports whether u is a new user whose modules are left to the engine.
-func (t *targetMount) getsDefaultModule(u User) bool {
-	_, stored := t.integrationOf(u)
-	return u.Err == nil && !stored && u.get("modules") == ""
+// labelResult returns the result of a user's task with the user's warnings. A task is named after its row or KV path. Its result gets the
+// integration's name instead, unless that name may be a misplaced password.
+func (t *targetMount) labelResult(u User, result fleet.Result) fleet.Result {
+	s, found := t.integrationOf(u)
+	switch {
+	case found:
+		result.Name = s.Name
+	case result.Outcome == fleet.Done:
+		result.Name = u.integrationName()
+	case result.Outcome == fleet.Planned:
+		result.Name = cmp.Or(u.nameUnlessPasswordLike(), u.Where)
+	default:
+		result.Name = cmp.Or(u.nameForFailureMessage(), u.Where)
+	}
+
+	result.Warnings = slices.Concat(u.Warnings, result.Warnings)
+	if u.mayBeHeading && !found && result.Outcome != fleet.Done {
+		result.Warnings = append(result.Warnings, headingWarning)
+	}
+	if result.Name != u.Where {
+		result.Message = u.Where + ": " + result.Message
+	}
+	return result
+}
+
+// notesOnNewLogins returns the notes about the users that the import has created with a login, or would create.
+func (t *targetMount) notesOnNewLogins(users []User, results []fleet.Result) (notes []string) {
+	var createsAny, dryRun bool
+	var directories []string
+	for i, u := range users {
+		if _, stored := t.integrationOf(u); stored || u.watched || !results[i].Outcome.Succeeded() {
+			continue
+		}
+
+		createsAny = true
+		dryRun = results[i].Outcome == fleet.Planned
+		if u.gotPodDirectory {
+			directories = append(directories, u.namedDirectory())
+		}
+	}
+
+	if len(directories) > 0 {
+		notes = append(notes, podDirectoryNote(directories, dryRun))
+	}
+	if createsAny {
+		notes = append(notes, "Imported users do not rotate on a schedule. Once the applications of a user read from this engine, "+
+			"docs/rotation.md shows how to set one.")
+	}
+	return notes
 }
 
 // ByAccount returns the integration of each Oracle account, including the standbys.
@@ -119,10 +142,7 @@ func (t *targetMount) integrationOf(u User) (estate.Status, bool) {
 // planUserImport returns the work for one user, and reserves the name of a new integration. Call it in the order of the source.
 func (t *targetMount) planUserImport(ctx context.Context, u User) func(ctx context.Context, dryRun bool) fleet.Result {
 	if s, found := t.integrationOf(u); found {
-		return func(ctx context.Context, dryRun bool) fleet.Result {
-			updated := t.replaceRefusedPasswords(ctx, u, s, dryRun)
-			return fleet.Combine([]fleet.Result{updated, t.warnOfUnstoredValues(ctx, u, s)})
-		}
+		return func(ctx context.Context, dryRun bool) fleet.Result { return t.update(ctx, u, s, dryRun) }
 	}
 
 	if u.Err == nil {
@@ -144,14 +164,27 @@ func (t *targetMount) planUserImport(ctx context.Context, u User) func(ctx conte
 
 func (t *targetMount) create(ctx context.Context, u User, dryRun bool) fleet.Result {
 	result := t.send(ctx, t.engine.Write, u, u.integrationName(), u.request(), dryRun)
-	if result.Outcome.Succeeded() && u.get(fieldPassword) == "" {
+	if !result.Outcome.Succeeded() || u.watched {
+		return result
+	}
+
+	if u.get(fieldPassword) == "" {
 		result.Warnings = append(result.Warnings, "the source has no password, so applications can use only tokens")
+	}
+	if u.directoryWarning != "" {
+		result.Warnings = append(result.Warnings, u.directoryWarning)
 	}
 	return result
 }
 
-// send writes body to the named integration, so that the engine verifies the login and stores the values. In a dry run, the engine only
-// validates them.
+// A writtenStatus is the part of the engine's response to a write that the results show.
+type writtenStatus struct {
+	State  account.State `json:"state"`
+	Expiry *time.Time    `json:"password_expiry_time"`
+}
+
+// send writes body to the named integration, so that the engine verifies the login or looks the watched user up, and stores the values. In
+// a dry run, the engine only validates them.
 func (t *targetMount) send(ctx context.Context, write fleet.Send, u User, name string, body engine.Fields, dryRun bool) fleet.Result {
 	if t.retryRefused {
 		body["retry_refused"] = true
@@ -160,28 +193,37 @@ func (t *targetMount) send(ctx context.Context, write fleet.Send, u User, name s
 		write = fleet.DryRun(write)
 	}
 
-	var written struct{ State account.State }
+	var written writtenStatus
 	warnings, err := write(ctx, t.mount, "integrations/"+name, body, &written)
-	switch {
-	case err != nil:
+	if err != nil {
 		result := fleet.Failure(err)
 		result.Message = u.redact(strings.Replace(result.Message, usererror.SkipLoginHint, "Then run the import again.", 1))
 		return result
-	case dryRun:
-		// A warning may quote a misplaced password, because no login has shown yet that the values are in the right columns.
-		for i, warning := range warnings {
-			warnings[i] = u.redact(warning)
-		}
-		return fleet.Result{
-			Outcome:  fleet.Planned,
-			Message:  "would be verified at " + oracle.Host(u.serverURL()) + " and stored",
-			Warnings: warnings,
-		}
 	}
 
-	return fleet.Result{
-		Outcome:  fleet.Done,
-		Message:  "verified and stored, state " + string(written.State),
-		Warnings: warnings,
+	result := fleet.Result{Outcome: fleet.Done, Message: successMessage(u, written, dryRun), Warnings: warnings}
+	if dryRun {
+		result.Outcome = fleet.Planned
+		// A warning may quote a misplaced password, because no login has shown yet that the values are in the right columns.
+		for i, warning := range warnings {
+			result.Warnings[i] = u.redact(warning)
+		}
 	}
+	return result
+}
+
+// successMessage returns the message for a write that the engine has accepted.
+func successMessage(u User, written writtenStatus, dryRun bool) string {
+	stored := "stored"
+	if u.gotPodDirectory {
+		stored += " with the directory " + u.namedDirectory()
+	}
+
+	switch {
+	case u.watched:
+		return watchedMessage(u, written, dryRun)
+	case dryRun:
+		return "would be verified at " + oracle.Host(u.serverURL()) + " and " + stored
+	}
+	return "verified and " + stored + ", state " + string(written.State)
 }

@@ -52,6 +52,12 @@ type User struct {
 	columnsSeemRight bool                    // the cells seem to be in the right columns, because the password cell looks like a password
 	sourceLogins     []sourceLogin
 
+	watched      bool // the user is imported without a login
+	mayBeHeading bool // the user is the first line of a list, and may be its heading
+
+	gotPodDirectory  bool   // the import has chosen the directory
+	directoryWarning string // why the import has chosen no directory, if several fit
+
 	recordHasAddress   bool // the record itself has an address
 	addressMayNotBePod bool // the record's address is neither the host of --set server_url nor recognizable as a pod
 	forUnrelatedSite   bool // the login was skipped because it belongs, or may belong, to another site
@@ -68,6 +74,7 @@ type record struct {
 	relativeKVPath    string          // the secret's path below the imported folder, which is the default name
 	fields            map[string]cell // by field name
 	otherAddressCells []cell          // the cells besides server_url that may hold an address
+	unreadPasswordAt  string          // a column or key that belongs to no field, and seems to hold a password
 }
 
 // A cell is a value with the name of its column or key.
@@ -116,6 +123,10 @@ func (u User) errorf(field, format string, args ...any) error {
 func (o Options) newUser(r record) User {
 	u := User{Where: r.where, valuesByField: map[string]secret.Value{}, locationsByField: map[string]string{}}
 	u.Warnings = o.cleanCells(r.fields)
+	if o.watches() {
+		u.watched = true
+		u.Err = o.checkNoLogin(r)
+	}
 
 	pod := o.chooseURLAndReturnHost(&u, r)
 	o.parseFields(&u, r.fields)
@@ -262,9 +273,9 @@ func MayBePassword(text string) bool {
 
 // checkFields returns an error if a required field is empty, or if a password appears in a field that is visible in the status.
 func (u User) checkFields() error {
-	// With a signer, the password is optional, unless the source has a column or key for it.
+	// With a signer, the password is optional, unless the source has a column or key for it. A watched user has none.
 	required := []string{fieldUsername, fieldURL}
-	if u.get(fieldSigner) == "" || u.locationsByField[fieldPassword] != "" {
+	if !u.watched && (u.get(fieldSigner) == "" || u.locationsByField[fieldPassword] != "") {
 		required = append(required, fieldPassword)
 	}
 	if u.get(fieldStandbyUsername)+u.get(fieldStandbyPassword) != "" {
@@ -275,10 +286,6 @@ func (u User) checkFields() error {
 		if u.get(field) == "" {
 			return u.errorf(field, "is missing: fill it in, or see --map and --set")
 		}
-	}
-
-	if u.get(fieldStandbyUsername) != "" && u.get("directory") == "" {
-		return u.errorf("directory", "is missing, but a standby needs one: fill it in, or see --map and --set")
 	}
 
 	for _, password := range []string{u.get(fieldPassword), u.get(fieldStandbyPassword)} {
@@ -308,6 +315,13 @@ func (u User) request() engine.Fields {
 		if field != fieldName {
 			body[field] = value
 		}
+	}
+
+	if u.declinesDirectory() {
+		delete(body, fieldDirectory)
+	}
+	if u.watched {
+		body[watchOnly] = true
 	}
 	return body
 }

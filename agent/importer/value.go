@@ -93,6 +93,10 @@ func collapseToLine(text string) (string, error) {
 }
 
 func parseModules(text string) (string, error) {
+	if strings.EqualFold(text, oracle.NoModules) {
+		return oracle.NoModules, nil
+	}
+
 	var codes []string
 	for _, part := range strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(",;|/+\n", r) }) {
 		names := strings.Fields(part)
@@ -102,7 +106,7 @@ func parseModules(text string) (string, error) {
 		for _, name := range names {
 			module, err := oracle.ParseModule(name)
 			if err != nil {
-				return "", errors.New("must be a list of " + prose.And(oracle.ModuleCodes()))
+				return "", errors.New("must be a list of " + prose.And(oracle.ModuleCodes()) + ", or none to check only the login")
 			}
 			codes = append(codes, string(module))
 		}

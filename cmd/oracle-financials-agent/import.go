@@ -21,16 +21,22 @@ engine and its subfolders. Both versions of KV work. To read standard input, giv
 import takes up to 8 MiB and 10,000 users.
 
 The engine verifies each user with a login, and a bad row does not stop the others. If a user is
-already stored, it gets the imported password only if Oracle rejects the stored one. Imported users
-do not rotate until they have a directory, a policy with a schedule, and auto_rotate=true.
+already stored, it gets the imported password only if Oracle rejects the stored one, or if it is
+only watched. Scheduled rotation stays off until you set a policy and auto_rotate=true.
+
+A new user gets the only directory that belongs to its pod and allows it, so rotate, replace and
+recover can then change its password. To decline, give the field directory the value none.
+
+With --set watch_only=true, the command stores watched users, which have no password. The engine
+then sends no login, and reads their locks and expiry from the pod's identity domain. The file can
+be a plain list with one user name in each line. A row that has a password is refused.
 
 The names of columns and keys are matched to these fields, in any letter case:
-  required  server_url, username, password
+  required  server_url, username, and a password unless the user has a signer or is watched
   optional  name, password_set_time, owner, description, modules, policy, directory, signer,
             standby_username, standby_password, timeout, retry_attempts, proxy_url, ca_cert
 
-If a user has no modules, the engine tries only GL, and refuses the user if it may not read GL. Name
-other modules in a column, or with a flag such as --set modules=AP. If a user has no name, its
+With the value none in modules, the engine checks only the login. If a user has no name, its
 integration is named after the path of the KV secret, or in a file after the user.
 
 Use --map if your columns have other names. The exports of KeePass, KeePassXC, Bitwarden, 1Password,
@@ -61,6 +67,8 @@ func importCommand(s *settings) *cobra.Command {
 		Long:  importHelp + bulkHelp,
 		Example: `  oracle-financials-agent import users.csv --dry-run
   oracle-financials-agent import users.csv --map username=Account --set owner=Finance
+  oracle-financials-agent import names.txt --set watch_only=true \
+      --set server_url=https://abcd.fa.us2.oraclecloud.com
   oracle-financials-agent import --kv secret/oracle/test --name 'test-{name}' \
       --set server_url=https://abcd-test.fa.us2.oraclecloud.com`,
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
