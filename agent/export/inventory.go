@@ -303,6 +303,9 @@ func (c *complianceCalculator) setComplianceVerdict(t *integrationAuditTimeline,
 	}
 
 	r.judgeAndUntrackPassword()
+	if t.wasWatched && !r.hasJudgedAge {
+		r.OldestPasswordDays = unknownAge
+	}
 	if r.lackedStoredPassword && !r.invalidationProved {
 		r.ComplianceReason = graver(r.ComplianceReason, NoPassword)
 	}
@@ -315,6 +318,7 @@ func (c *complianceCalculator) addStatus(t *integrationAuditTimeline, status est
 	c.recordVersionGap(t, status.CredentialVersion, 0, now)
 	c.applyFactsAndJudge(t, c.factsOf(status), "", now)
 	t.existsAtExport = true
+	t.wasWatched = t.wasWatched || status.Watched()
 	t.deleted = time.Time{} // the integration still exists, so any delete event came from an interrupted deletion
 
 	// Former users get the integration's labels too.

@@ -15,6 +15,7 @@ type integrationAuditTimeline struct {
 	name             string
 	created, deleted time.Time
 	existsAtExport   bool // the integration exists at the time of the export
+	wasWatched       bool // the integration began as a watched user, or is one
 
 	userRows       []*userRowBuilder // a row for each time that a user joined the integration
 	activeUserRows []*userRowBuilder // the users at judgedUntil: the current one, and then a pair's standby
@@ -41,6 +42,8 @@ type userRowBuilder struct {
 	lastPasswordSetAt     time.Time // the date of the user's last password that Vault held; zero once it is invalidated
 	verifiedPasswordSetAt time.Time // the date of the user's last password that Oracle accepted
 
+	hasJudgedAge bool // OldestPasswordDays is the age of a password
+
 	// The user's time without a stored password complies only if its invalidation was proved by the end of the period.
 	lackedStoredPassword bool // in some part of the period
 	invalidationProved   bool // at the end of the period, as far as the events show it
@@ -61,6 +64,7 @@ type trackedPassword struct {
 // startFromCreationEvent starts the timeline with the event that created the integration.
 func (t *integrationAuditTimeline) startFromCreationEvent(e Event) {
 	t.created = e.Time
+	t.wasWatched = e.changes("directory") && !e.changes("password", "signer", "client_secret")
 	t.judgedUntil = e.Time
 	t.passwordServedSince = e.Time
 	t.allPasswordsStoredSince = e.Time
@@ -261,7 +265,8 @@ func (r *userRowBuilder) judgeAge() {
 	if p.storedUntil.IsZero() || p.SetTime.IsZero() || p.Retired {
 		return
 	}
-	r.OldestPasswordDays = max(r.OldestPasswordDays, int(p.storedUntil.Sub(p.SetTime)/account.Day))
+	r.hasJudgedAge = true
+	r.OldestPasswordDays = max(r.OldestPasswordDays, Days(p.storedUntil.Sub(p.SetTime)/account.Day))
 	// An estimated SetTime is enough for this verdict, because the password is at least that old.
 	if p.SetTime.Before(p.earliestCompliantSetTime) {
 		r.ComplianceReason = graver(r.ComplianceReason, PasswordTooOld)

@@ -2,6 +2,7 @@ package export
 
 import (
 	"cmp"
+	"strconv"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -24,7 +25,7 @@ type User struct {
 	JudgedFrom           time.Time        `json:"judged_from"`
 	JudgedTo             time.Time        `json:"judged_to"`
 	CompleteSince        time.Time        `json:"record_complete_since"`
-	OldestPasswordDays   int              `json:"oldest_password_days"`
+	OldestPasswordDays   Days             `json:"oldest_password_days,omitzero"`
 	Rotations            int              `json:"rotations"`
 	FailedRotations      int              `json:"failed_rotations"`
 	RoleChanges          int              `json:"role_changes"`
@@ -55,6 +56,23 @@ type User struct {
 	SecretMaxAgeDays  int64     `json:"client_secret_max_age_days,omitempty"`
 }
 
+// Days is the age of a password.
+type Days int
+
+// unknownAge is the age in the row of a user that was only watched, because the audit record has the ages of stored passwords only.
+const unknownAge Days = -1
+
+// IsZero reports whether the JSON file omits the age.
+func (d Days) IsZero() bool { return d == unknownAge }
+
+// String returns the age as a cell of the CSV file.
+func (d Days) String() string {
+	if d == unknownAge {
+		return ""
+	}
+	return strconv.Itoa(int(d))
+}
+
 func (u *User) setClientSecret(facts account.UserAuditFacts) {
 	u.ClientSecretSetAt = facts.SetTime
 	u.SecretMaxAgeDays = facts.MaxAgeSeconds / int64(account.Day/time.Second)
@@ -66,7 +84,7 @@ func (u *User) fillFromStatus(status, a estate.Status) {
 	u.State = status.State
 	u.Access = status.Access
 	u.ClientID = status.ClientID
-	u.AutoRotate = !status.RotationOff()
+	u.AutoRotate = !status.RotationOff() && !status.Watched()
 	u.Directory = status.Directory
 	u.Roles = a.DirectoryView.Roles
 	if status.LastRotation != nil {
