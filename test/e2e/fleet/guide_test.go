@@ -64,7 +64,7 @@ func newCompany(t *testing.T) *company {
 	c := &company{shell: newShell(t, "2"), pods: map[string]*oraclesim.Server{}, users: map[string]user{}, moved: map[string]bool{}}
 	c.tokens["operator and import"] = c.tokens["operator"] // The shell's operator has both policies.
 	c.values = []string{
-		"oracle-financials/", c.Path + "/", "secret/", c.kv + "/", "allowed_usernames=", "ca_cert=@ca.pem allowed_usernames=",
+		"secret/", c.kv + "/", "allowed_usernames=", "ca_cert=@ca.pem allowed_usernames=", " --domain ", " --ca-cert ca.pem --domain ",
 		" import ", " import --set ca_cert=@ca.pem ",
 		`"0 2 10 * *"`, fmt.Sprintf(`"0 2 %d * *"`, time.Now().UTC().AddDate(0, 0, 25).Day()), // the next window is equally far on any date
 	}
@@ -88,7 +88,7 @@ func newCompany(t *testing.T) *company {
 			}
 			u := oraclesim.User{Name: fmt.Sprintf("INT_%d", i), Password: e2etest.NewPassword(), PasswordSet: time.Now().AddDate(0, 0, -age)}
 			modules := "GL,AP"
-			if i%2 == 1 { // The import refuses this user unless it reads the modules from the source.
+			if i%2 == 1 { // This user gets no module unless the import reads it from the source.
 				modules, u.Access = "AP", map[oraclesim.Module]oraclesim.Access{oraclesim.Payables: oraclesim.AccessGranted}
 			}
 

@@ -36,7 +36,7 @@ func newShellOn(t *testing.T, server *vaultdev.Server, kvVersion string) *shell 
 	sys := s.Client.Sys()
 	e2etest.MustDo(t, sys.Mount(s.kv, &api.MountInput{Type: "kv", Options: map[string]string{"version": kvVersion}}))
 	t.Cleanup(func() { e2etest.MustDo(t, sys.Unmount(s.kv)) })
-	for _, role := range []string{"administrator", "operator", "auditor"} {
+	for _, role := range []string{"administrator", "operator", "auditor", "setup"} {
 		s.tokens[role] = s.Token(role, false)
 	}
 
@@ -62,6 +62,7 @@ func (s *shell) run(role, command string, code int) string {
 	cmd.Dir = s.dir
 	cmd.Env = []string{
 		"PATH=" + s.dir, "HOME=" + s.dir, "VAULT_ADDR=" + s.Client.Address(), "VAULT_TOKEN=" + s.tokens[role], "ORACLE_FINANCIALS_AGENT_MOUNTS=" + s.Path,
+		"MOUNT=" + s.Path,
 	}
 
 	out, err := cmd.CombinedOutput()
