@@ -83,8 +83,12 @@ func (o Options) findListHeading(text string) (sheet, error) {
 	return s, nil
 }
 
-// resemblesHeading reports whether a line is a word such as "Account", or has one among several words. API_USER is no heading.
+// resemblesHeading reports whether a line is a word such as "Account", or has one among several words. API_USER is no heading. Excel's line
+// sep= and the fence of a code block count as headings, because they precede the names too.
 func resemblesHeading(line string) bool {
+	if strings.HasPrefix(line, "sep=") || strings.HasPrefix(line, "```") {
+		return true
+	}
 	return slices.ContainsFunc(strings.Fields(line), func(word string) bool { return headingWord.MatchString(foldLabel(word)) })
 }
 
@@ -102,14 +106,16 @@ func filledCells(cells []string) (filled []string) {
 func (s *sheet) noteHeadingDoubts(source *ParsedSource) {
 	switch first := &source.Users[0]; {
 	case s.headerRow == 0:
-		first.mayBeHeading = plainWords.MatchString(first.get(fieldUsername))
+		line := first.get(fieldUsername)
+		first.mayBeHeading = plainWords.MatchString(line) || !singleName.MatchString(line)
 	case s.isHeadingGuessed:
 		source.Notes = append(source.Notes, fmt.Sprintf("row %d was taken for the heading: if it is a user, add the line username above it", s.headerRow))
 	}
 }
 
 // headingWarning is shown if the first line of a list may be a heading in words that the import does not know, and is not stored as a user.
-const headingWarning = "the list has no known heading, so this line was read as a user name: if it is a heading, add --map username=HEADING"
+const headingWarning = "the list has no known heading, so this line was read as a user name: " +
+	"remove it if it is a title, or add --map username=HEADING"
 
 // withListAdvice adds the flag for watched users to the error about a header, if the text has one column. A sheet gets no such advice,
 // because one of its columns may hold the passwords under a label that the import does not know.

@@ -28,6 +28,8 @@ func TestListsGiveSameUsers(t *testing.T) {
 		"heading, empty columns": "username;\nAPI_USER;\nint.ap@example.com;\n",
 		"repeated heading":       "Login\nAPI_USER\nLogin\nint.ap@example.com\n",
 		"fence":                  "```csv\nusername\n" + names + "```\n",
+		"fence without heading":  "```\n" + names + "```\n",
+		"sep line":               "sep=;\n" + names,
 		"sheet":                  "Owner;User;Ticket\nTax;API_USER;CHG0012345\n;int.ap@example.com;\n",
 		"empty password column":  "username,password\nAPI_USER,\nint.ap@example.com,\n",
 	} {
