@@ -129,8 +129,13 @@ func TestImportStoresUserWithoutModules(t *testing.T) {
 	})
 }
 
-// numberedUsers returns count names that the directory of a domainSite allows.
-func numberedUsers(count int) (users []string) {
+// thousandUsers returns names that the directory of a domainSite allows. With -short, it returns only a tenth of them.
+func thousandUsers() (users []string) {
+	count := 1000
+	if testing.Short() {
+		count = 100
+	}
+
 	for i := range count {
 		users = append(users, fmt.Sprintf("API_%04d", i))
 	}
@@ -140,13 +145,13 @@ func numberedUsers(count int) (users []string) {
 // The smallest kind of identity domain allows 150 requests in a minute. The simulator counts by the second, so it allows two in each here.
 func TestImportOutlastsDomainsRateLimit(t *testing.T) {
 	t.Parallel()
-	users := numberedUsers(1000)
+	users := thousandUsers()
 	onDomainSite(t, users, func(s domainSite) {
 		s.connect("idm")
 		must(s.t, s.Pod.SetSwitches(oraclesim.Switches{DomainRateLimit: 2}))
 		began := time.Now()
 
-		s.want(s.watchOf(users...), 0, "1000 done")
+		s.want(s.watchOf(users...), 0, fmt.Sprint(len(users), " done"))
 		s.t.Logf("the import took %s", time.Since(began))
 	})
 }
@@ -155,10 +160,10 @@ func TestImportOutlastsDomainsRateLimit(t *testing.T) {
 func TestThousandWatchedUsersKeepToDomainsLimit(t *testing.T) {
 	t.Parallel()
 	const perMinute = 150
-	users := numberedUsers(1000)
+	users := thousandUsers()
 	onDomainSite(t, users, func(s domainSite) {
 		s.connect("idm")
-		s.want(s.watchOf(users...), 0, "1000 done")
+		s.want(s.watchOf(users...), 0, fmt.Sprint(len(users), " done"))
 
 		s.Pod.ResetLogs()
 		s.Pass(20 * time.Minute)
