@@ -80,6 +80,7 @@ func exampleValues(oracle *oraclesim.Server, pod, domain string) []string {
 		"https://" + podHost, atHost(oracle.URL(), pod), "https://$POD", atHost(oracle.URL(), pod), podHost, pod,
 		"https://" + domainHost, atHost(oracle.DomainURL(), domain), domainHost, domain,
 		"urn:opc:resource:faaas:fa:SYSTEMurn:opc:resource:consumer::all", oracle.Pod().Domain.FusionScope(),
+		"directory=abcd", "directory=" + pod, // setup names a directory after its pod
 		"export CA=", "export CA=ca.pem",
 		"password_set_time=2026-12-01", "password_set_time=" + time.Now().UTC().Format(time.DateOnly),
 	}
