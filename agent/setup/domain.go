@@ -22,6 +22,12 @@ func (r *run) connectDomain(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if !exists {
+		if err := r.checkDomainIsFree(ctx); err != nil {
+			return err
+		}
+	}
+
 	r.createsDirectory = !exists
 	r.directory = withPatterns(stored, r.DomainUsers)
 	r.mayConnectUnseenUsers(ctx)

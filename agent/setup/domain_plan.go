@@ -35,7 +35,8 @@ func findDirectory(mount estate.Mount, pod, domain, clientID string) (_ estate.D
 		switch {
 		case d.URL != domain:
 			conflict = fmt.Errorf("the pod %s has the directory %s for the identity domain %s, and setup overwrites nothing: correct --domain or --pod, "+
-				"or change that directory as docs/directories.md says", oracle.Host(pod), d.Name, d.URL)
+				"or, if that directory has the wrong domain, run `%s`", oracle.Host(pod), d.Name, d.URL,
+				shell.Mount(mount.Path).Patch(path(d), "url="+shell.Pod(domain), "client_id=ID", "client_secret=@FILE", "replace_user=true"))
 		case clientID == "" || d.ClientID == clientID:
 			fitting = append(fitting, d)
 		case namedAfterPod.MatchString(d.Name):
@@ -64,6 +65,31 @@ func findDirectory(mount estate.Mount, pod, domain, clientID string) (_ estate.D
 		ClientID:           clientID,
 		AllowedServerHosts: []string{oracle.Host(pod)},
 	}, false, nil
+}
+
+// checkNotOtherPodsDomain returns an error if the mounts' directories show that the identity domain belongs to another pod, and not to this
+// one. A test pod usually has the same user names as production. With production's domain, the engine would report the locks of the wrong
+// users, and a rotation on the test pod would end a password in production.
+func checkNotOtherPodsDomain(mounts []estate.Mount, pod, domain string) (err error) {
+	for _, mount := range mounts {
+		for _, d := range mount.Directories {
+			pods := d.OwnPods
+			if len(pods) == 0 && !oracle.HostAllowed(d.AllowedServerHosts, pod) {
+				pods = d.AllowedServerHosts
+			}
+
+			switch {
+			case d.Type != string(oracle.IdentityDomain) || d.URL != domain:
+			case d.ToAccount().BelongsToPod(pod):
+				return nil
+			case len(pods) > 0:
+				err = fmt.Errorf("--domain is the identity domain of %s, as %s/directories/%s shows, and a rotation would change that pod's passwords: "+
+					"give the domain of %s; only if both pods log in through one domain, use the vault commands in docs/directories.md",
+					prose.And(pods), mount.Path, d.Name, oracle.Host(pod))
+			}
+		}
+	}
+	return err
 }
 
 func namesOf(directories []estate.Directory) (names []string) {

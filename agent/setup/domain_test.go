@@ -186,6 +186,40 @@ func TestDirectoryOfPod(t *testing.T) {
 	}
 }
 
+func TestDomainOfAnotherPodIsRefused(t *testing.T) {
+	atSite(t, func(s *site) {
+		s.setUp(s.domain("INT_*"))
+		testPod := s.domain("INT_*")
+		testPod.Pod = "https://localhost:1"
+
+		s.wantRefusal(testPod, podDirectory, "localhost:1")
+	})
+}
+
+func TestWhichDirectoriesShowAnotherPodsDomain(t *testing.T) {
+	t.Parallel()
+	const pod, domain = "https://abcd-test.fa.example", "https://idcs.example"
+	directory := func(url, host string, ownPods ...string) estate.Directory {
+		return estate.Directory{Type: "identity_domain", URL: url, AllowedServerHosts: []string{host}, OwnPods: ownPods}
+	}
+
+	type list = []estate.Directory
+	for name, c := range map[string]struct {
+		stored  list
+		refused bool
+	}{
+		"production is listed":      {list{directory(domain, "abcd.fa.example")}, true},
+		"production has logged in":  {list{directory(domain, "*.example", "abcd.fa.example")}, true},
+		"only a pattern":            {list{directory(domain, "*.example")}, false},
+		"production's own domain":   {list{directory("https://other.example", "abcd.fa.example")}, false},
+		"the pods share the domain": {list{directory(domain, "abcd.fa.example"), directory(domain, "abcd-test.fa.example")}, false},
+	} {
+		if err := checkNotOtherPodsDomain([]estate.Mount{{}, {Directories: c.stored}}, pod, domain); (err != nil) != c.refused {
+			t.Errorf("%s: got the error %v, want one: %t", name, err, c.refused)
+		}
+	}
+}
+
 func TestDomainNeedsPatternForManyUsers(t *testing.T) {
 	atSite(t, func(s *site) {
 		for i := range 101 {
