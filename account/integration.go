@@ -41,7 +41,7 @@ type Integration struct {
 	// Directory is the name of the user's directory, or empty. DirectoryID is the ID of the entry that has this name now.
 	Directory, DirectoryID string
 	DirectoryAllowlistErr  error // why the directory's settings no longer allow this integration or its user, or nil
-	DirectoryWrongPodErr   error // why the directory may not set passwords for ServerURL, or nil
+	DirectoryWrongPodErr   error // why the directory may not set this user's password for ServerURL, or nil
 	DirectoryKind          oracle.DirectoryKind
 	DirectoryState         DirectoryState // the directory's last known state
 	PausedUntil            time.Time

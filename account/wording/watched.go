@@ -31,8 +31,10 @@ func (t messageInput) diagnoseWatched() diagnosis {
 	if status.Found == oracle.Yes && status.PasswordSetAt.IsZero() && status.CannotExpire != oracle.Yes {
 		d = d.note("The identity domain shows no date for the password, so no reminder can precede its expiry.")
 	}
-	if t.verdict.Reason != account.ReasonNeverChecked && t.record.DirectoryAnswerMissing && t.MayWatch() {
-		d = d.withFollowUpStep("The identity domain did not answer the last check, so this may have changed.")
+
+	silent := t.record.DirectoryAnswerMissing || t.Integration.DirectoryState == account.DirectoryUnreachable || t.directoryNeedsRepair()
+	if silent && t.verdict.Reason != account.ReasonNeverChecked && t.MayWatch() {
+		d = d.withFollowUpStep("The identity domain gives no answer at present, so this may have changed.")
 	}
 	return d
 }

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"sort"
@@ -197,7 +198,7 @@ func (c *Cache) snapshotOfSide(integration account.Integration, entry Integratio
 		integration.DirectoryID = cached.Entry.ID
 		integration.DirectoryKind = cached.Entry.Kind
 		integration.DirectoryAllowlistErr = checkDirectoryServes(directory, integration.Name, entry, integration.Username)
-		integration.DirectoryWrongPodErr = directory.CheckAddressAllowed(entry.ServerURL)
+		integration.DirectoryWrongPodErr = cmp.Or(directory.CheckAddressAllowed(entry.ServerURL), c.checkNotWatchedLocked(directory, integration))
 		integration.DirectoryState = cached.Health.StateOf(directory)
 	}
 	integration.Rotation.UserSharedWithDirectory = c.anyAccountSharedLocked(entry.Accounts())
