@@ -52,6 +52,22 @@ func TestRefusedWriteIncludesDirectoryDiagnosis(t *testing.T) {
 	}
 }
 
+func TestNewDirectoryThatLacksUserIsWarnedOf(t *testing.T) {
+	t.Parallel()
+	for _, known := range []bool{true, false} {
+		m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "")
+		m.Write()
+		if !known {
+			mounttest.Must(t, m.Sim.Pod().RemoveUser(mounttest.User))
+		}
+
+		warnings := strings.Join(m.Patch("integrations/gl", map[string]any{"directory": "domain"}).Warnings, "\n")
+		if strings.Contains(warnings, "another pod") == known {
+			t.Errorf("the directory knows the user: %t, but the write warns %q", known, warnings)
+		}
+	}
+}
+
 // An integration may have the same user that a directory logs in as. Both then use one login ledger.
 func TestIntegrationSharesLedgerWithDirectoryUser(t *testing.T) {
 	t.Parallel()

@@ -11,6 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation"
 	"vault-plugin-secrets-oracle-financials/rotation/patch"
 )
@@ -127,6 +128,10 @@ func (w writtenIntegration) warnings() []string {
 	}
 	if err := s.Integration.DirectoryWrongPodErr; err != nil {
 		warnings = append(warnings, err.Error())
+	}
+	if status, _ := s.Ledger.FreshStatus(); status.Found == oracle.No && w.result.LoginPlan.LookUpInNewDirectory {
+		warnings = append(warnings, "the directory "+s.Integration.Directory+" does not know the user of "+p.Name+
+			", so it probably belongs to another pod: check its url before anybody rotates a password")
 	}
 
 	for _, warning := range append(

@@ -96,7 +96,7 @@ func (t *targetMount) giveLogin(ctx context.Context, u User, s estate.Status, dr
 	settings := u
 	settings.valuesByField = maps.Clone(u.valuesByField)
 	for field, value := range u.valuesByField {
-		if field == fieldModules || slices.Contains(loginFields, field) {
+		if field == fieldModules || field == "ca_cert" || slices.Contains(loginFields, field) {
 			body[field] = value
 			delete(settings.valuesByField, field)
 		}

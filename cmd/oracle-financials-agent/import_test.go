@@ -4,6 +4,9 @@ package main
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -74,13 +77,16 @@ func TestImportGivesWatchedUserItsPassword(t *testing.T) {
 			s.t.Errorf("got %d logins with the outdated password, want 1", len(logins))
 		}
 
-		right := s.importOf("username,password,owner", "API_A,PASSWORD,Tax")
+		ca := filepath.Join(s.t.TempDir(), "ca.pem")
+		must(s.t, os.WriteFile(ca, s.Pod.CACertPEM(), 0o600))
+		right := s.importOf("username,password,owner", "API_A,PASSWORD,Tax") + " --set ca_cert=@" + ca
 		s.want(right+" --dry-run", 0, "1 planned")
 		s.wantField("status/api_a", "access", "none")
 
 		s.want(right, 0, "was only watched", "modules=none", "other values for owner")
 		s.wantField("creds/api_a", "password", domainPassword)
 		s.wantField("integrations/api_a", "auto_rotate", "false")
+		s.wantField("integrations/api_a", "ca_cert", strings.TrimSpace(string(s.Pod.CACertPEM())))
 		s.want(right, 0, "1 unchanged")
 	})
 }
