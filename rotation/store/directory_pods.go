@@ -58,7 +58,8 @@ func (c *Cache) checkNotWatchedLocked(directory account.Directory, i account.Int
 			owner := c.integrationNameByAccount[account.IDOf(i.Username, "https://"+pod)]
 			if entry := c.integrations[owner].Entry; entry.Watched() && entry.Directory == name {
 				return fmt.Errorf("%w, and the directory %s takes this user for the one that %s watches on %s: give this pod the directory of its own "+
-					"identity domain, or, if both pods have the same user, delete one of the two integrations", account.ErrWatchedElsewhere, directory.Name, owner, pod)
+					"identity domain, or, if both pods have the same user, delete one of the two integrations",
+					account.ErrWatchedElsewhere, directory.Name, owner, pod)
 			}
 		}
 	}
