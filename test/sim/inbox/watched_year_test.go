@@ -41,10 +41,12 @@ type watchedYear struct {
 	domainDown   bool           // the domain has its long outage
 }
 
-// The environment variable SEED chooses other dates.
-func TestYearOfWatchedUsers(t *testing.T) {
+// TestYearsOfWatchedUsers plays one year, or as many as the environment variable YEARS says. SEED chooses other dates.
+func TestYearsOfWatchedUsers(t *testing.T) {
 	t.Parallel()
 	seed, err := strconv.ParseUint(cmp.Or(os.Getenv("SEED"), "1"), 10, 64)
+	mounttest.Must(t, err)
+	years, err := strconv.Atoi(cmp.Or(os.Getenv("YEARS"), "1"))
 	mounttest.Must(t, err)
 
 	messages := play(t, func(s *site) {
@@ -53,9 +55,15 @@ func TestYearOfWatchedUsers(t *testing.T) {
 			failedLogins: map[string]int{},
 		}
 		y.startAgent(notify.NopDisk{}, []notify.Destination{{Settings: defaultReceiver("team"), Receiver: y}})
-		y.install()
-		y.planTrouble()
-		y.live()
+		y.install(years)
+
+		// Send takes any mail about this failed login for false. It happens only once, because no accepted login resets Oracle's counter.
+		y.plan(y.between(10*day, 100*day), func() { y.failLogins(mistypingUser, 1) })
+		for range years {
+			y.planTrouble()
+			y.live()
+			y.start, y.events = y.start.Add(365*day), nil
+		}
 
 		for n := 1; n <= integrations; n++ {
 			user := userOf(n)
@@ -72,8 +80,8 @@ func TestYearOfWatchedUsers(t *testing.T) {
 		}
 	}
 	t.Logf("%d mails with SEED=%d, which open these problems: %v", len(messages), seed, opened)
-	if got := opened[string(account.StateUnreachable)]; got != 1 {
-		t.Errorf("got %d mails about an outage, want 1", got)
+	if got := opened[string(account.StateUnreachable)]; got != years {
+		t.Errorf("got %d mails about an outage, want %d", got, years)
 	}
 	if opened[string(account.StateExpired)] == 0 {
 		t.Error("got no mail about the forgotten password, want one that it has expired")
@@ -84,7 +92,8 @@ func TestYearOfWatchedUsers(t *testing.T) {
 }
 
 // install stores the users. Each holder replaces its password about ten days before it expires, but one is once a day late.
-func (y *watchedYear) install() {
+func (y *watchedYear) install(years int) {
+	end := y.start.Add(time.Duration(years) * 365 * day)
 	y.setSwitches(func(switches *oraclesim.Switches) { switches.LockDuration = day })
 	y.connectDomain()
 	for n := 1; n <= integrations; n++ {
@@ -95,7 +104,7 @@ func (y *watchedYear) install() {
 		if n == forgottenUser {
 			life = 91 * day
 		}
-		for set = set.Add(life); set.Before(y.start.Add(365 * day)); set = set.Add(y.between(79*day, 82*day)) {
+		for set = set.Add(life); set.Before(end); set = set.Add(y.between(79*day, 82*day)) {
 			password := fmt.Sprintf("%s-%d", newPassword, set.Unix())
 			time.AfterFunc(time.Until(set), func() { y.changePassword(n, password) })
 		}
@@ -108,8 +117,8 @@ func (y *watchedYear) changePassword(n int, password string) {
 	y.Put("check/"+nameOf(n), nil)
 }
 
-// planTrouble plans a lock for each month, a mistyped login and an outage of the domain. Each quarter Vault restarts, and the domain has
-// a short fault.
+// planTrouble plans a lock for each month of the year, and an outage of the domain. Each quarter Vault restarts, and the domain has a
+// short fault.
 func (y *watchedYear) planTrouble() {
 	for month := range 12 {
 		n := forgottenUser + 1 + month
@@ -130,8 +139,6 @@ func (y *watchedYear) planTrouble() {
 		})
 	}
 
-	// Send takes any mail about this failed login for false.
-	y.plan(y.between(10*day, 100*day), func() { y.failLogins(mistypingUser, 1) })
 	y.plan(y.between(100*day, 300*day), y.outage)
 }
 
