@@ -16,11 +16,11 @@ type exception string
 
 // These are the exceptions of docs/guarantees.md, in its words.
 const (
-	lostRefusals exception = "Rejections get lost"
-	lateLogins   exception = "A service checks logins late"
-	unreported   exception = "Vault has not heard of the failed logins"
-	falseReset   exception = "A reset of the count is false" // it excuses no lock of the search, whose operator signs in first
-	clientTokens exception = "Oracle counts refused tokens"  // nor does this one, because its pod does not count them
+	lostRefusals exception = "A gateway hides Oracle's rejection"
+	lateLogins   exception = "Oracle processes queued requests late"
+	unreported   exception = "Vault does not know about some failed logins"
+	falseReset   exception = "You confirm a reset that did not happen"        // it excuses no lock of the search, whose operator signs in first
+	clientTokens exception = "Oracle counts rejected tokens as failed logins" // nor does this one, because its pod does not count them
 
 	noException exception = "none"
 )
