@@ -242,6 +242,8 @@ func TestThreeCommandsFromPackage(t *testing.T) {
 			return regexp.MustCompile(`Subject: \[critical\] \S*` + user.integration + `: rejected`).MatchString(strings.Join(n.inbox(), ""))
 		})
 	}
+
+	n.storeAndReadAsInReadme(blocks[2:])
 }
 
 // wantPrivate checks that only their owner has access to the files.
