@@ -17,23 +17,25 @@ const root = "../../.."
 // A step is a block of shell commands, or the part of one that follows a line "# as ROLE".
 type step struct{ heading, role, commands string }
 
-// readSteps returns the steps of a page in their order. Those that name no role get defaultRole.
+// readSteps returns the steps of a page in their order. Those that name no role get defaultRole. A block in a numbered list loses the
+// list's indentation, as it does when a reader copies it from the rendered page.
 func readSteps(t *testing.T, page, defaultRole string) []step {
 	t.Helper()
 	var steps []step
-	heading, inBlock := "", false
+	heading, indent, inBlock := "", "", false
 	for line := range strings.Lines(string(e2etest.ReadAll(t, filepath.Join(root, page)))) {
 		trimmed := strings.TrimSpace(line)
 		role, namesRole := strings.CutPrefix(trimmed, "# as ")
 		switch {
 		case trimmed == "```sh":
 			steps, inBlock = append(steps, step{heading: heading, role: defaultRole}), true
+			indent, _, _ = strings.Cut(line, "```")
 		case trimmed == "```":
 			inBlock = false
 		case inBlock && namesRole:
 			steps = append(steps, step{heading: heading, role: role})
 		case inBlock:
-			steps[len(steps)-1].commands += line
+			steps[len(steps)-1].commands += strings.TrimPrefix(line, indent)
 		case strings.HasPrefix(line, "## "):
 			heading = trimmed[len("## "):]
 		}
