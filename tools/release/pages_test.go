@@ -63,7 +63,7 @@ func hasHeading(page, anchor string) bool {
 func wantNoMake(t *testing.T, files map[string]string, folder string) {
 	t.Helper()
 	source := regexp.MustCompile("(?m)^make .*|`make[ `].*|GNU make|bin/dev.env|<!--.*")
-	for _, name := range []string{"README.md", "docs/install.md", "docs/tutorial.md", "docs/setup.md", "docs/upgrade.md"} {
+	for _, name := range []string{"README.md", "docs/install.md", "docs/tutorial.md", "docs/setup.md", "docs/upgrade.md", "docs/uninstall.md"} {
 		if found := source.FindAllString(files[folder+"/"+name], -1); len(found) > 0 {
 			t.Errorf("%s has %q", name, found)
 		}

@@ -25,6 +25,7 @@ const (
 	installPage     = "docs/install.md"
 	setupPage       = "docs/setup.md"
 	tokensPage      = "docs/move-off-passwords.md"
+	uninstallPage   = "docs/uninstall.md"
 )
 
 const pluginName = "vault-plugin-secrets-oracle-financials"
@@ -58,7 +59,12 @@ func TestGuidesInOrder(t *testing.T) {
 	r.endPasswordLogins()
 	r.checkRunbookPermissions()
 	r.checkRolesStayApart()
-	r.follow(section(t, readSteps(t, installPage, installer), "Uninstall"))
+	r.uninstall()
+}
+
+// uninstall runs the commands of the uninstall page in one shell, because a later step needs the variables of an earlier one.
+func (r *reader) uninstall() {
+	r.run(installer, joinCommands(r.steps(uninstallPage)))
 }
 
 // install registers and mounts the plugin. The binaries are on the reader's PATH already. It clears password_end_date, so that no test
@@ -75,9 +81,9 @@ func (r *reader) setUp() {
 	r.finishSetUp()
 }
 
-// runSetup runs the setup page's first command with further flags, and with flags in place of the prompts.
+// runSetup runs the setup page's first setup command with further flags, and with flags in place of the prompts.
 func (r *reader) runSetup(relay, flags string) (output string) {
-	_, command, _ := strings.Cut(section(r.t, readSteps(r.t, setupPage, installer), "Three commands")[0].commands, "\n") // the first line unpacks
+	command := section(r.t, readSteps(r.t, setupPage, installer), "Set up your first user")[1].commands // the first step unpacks
 	command = strings.NewReplacer(podHost, r.oracle.URL(), "relay.example.com:25", relay).Replace(strings.TrimSpace(command))
 	output = r.run(installer, command+" --password-file password.txt --password-set-time today --ca-cert ca.pem --plugin bin/"+pluginName+" "+flags)
 	r.run(installer, "vault write oracle-financials/config password_end_date=")
@@ -93,11 +99,12 @@ func (r *reader) handOutPolicies() {
 	}
 }
 
-// finishSetUp writes the Vault policies, follows the rest of the setup page, and connects both directories.
+// finishSetUp writes the Vault policies, runs the setup page's commands that change settings, and connects both directories.
 func (r *reader) finishSetUp() {
 	r.handOutPolicies()
-	_, rest := cut(r.t, readSteps(r.t, setupPage, installer), "With a connector's guide")
-	r.follow(rest)
+	for _, heading := range []string{"With a connector's guide", "Change the check interval and password lifetime", "Modules"} {
+		r.follow(section(r.t, readSteps(r.t, setupPage, installer), heading))
+	}
 	r.follow(r.steps(directoriesPage))
 
 	r.run("operator", "oracle-financials-agent check gl-prod")

@@ -47,9 +47,11 @@ func TestTutorialFromPackage(t *testing.T) {
 
 	second.followTutorial(parseBlocks(textFrom(t, filepath.Join(home, tutorialPage), "2. Allow the hosts")), inbox)
 
-	second.enter(blocksUnder(t, filepath.Join(home, setupPage), "Hand out Vault policies")[0])
-	for _, commands := range blocksUnder(t, page, "Uninstall") {
-		second.enter(commands)
+	second.enter(block{text: section(t, readSteps(t, setupPage, installer), "Hand out Vault policies")[0].commands})
+	for _, b := range parseBlocks(string(e2etest.ReadAll(t, filepath.Join(home, uninstallPage)))) {
+		if b.kind == "sh" {
+			second.enter(b)
+		}
 	}
 	left := second.enter(block{text: "vault secrets list; vault plugin list secret; vault policy list; echo plugins/*"})
 	if strings.Contains(left, "oracle-financials") {

@@ -43,7 +43,7 @@ func TestGuidesLeaveProductionAlone(t *testing.T) {
 	r.followAsInstaller(section(t, r.steps(tokensPage), "6. Retire the password")[2:])
 	r.as(installer).Read("status/gl-prod").Has(e2etest.Fields{"access": "token", "severity": "ok"})
 
-	r.followAsInstaller(section(t, r.steps(installPage), "Uninstall"))
+	r.uninstall()
 	r.as(installer).Read("info").Want(http.StatusNotFound)
 	r.wantIn(r.run(installer, "vault plugin list secret"), pluginName)
 
@@ -90,7 +90,7 @@ func (r *reader) wantFailuresWithoutMount() {
 	oracleHost := regexp.MustCompile(`[\w.-]+\.oraclecloud\.com`)
 
 	for _, page := range []string{
-		"directories", "rotation", "move-off-passwords", "install", "runbook/incidents", "runbook/logins", "runbook/repairs",
+		"directories", "rotation", "move-off-passwords", "install", "uninstall", "runbook/incidents", "runbook/logins", "runbook/repairs",
 	} {
 		commands := strings.ReplaceAll(joinCommands(r.steps("docs/"+page+".md")), "\\\n", "")
 		for _, command := range usesMount.FindAllString(oracleHost.ReplaceAllString(commands, "localhost"), -1) {
