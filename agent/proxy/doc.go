@@ -1,5 +1,5 @@
 // Package proxy forwards requests from client programs to an integration's pod. It replaces each program's login with the integration's
-// credential. docs/contributors/design/proxy.md lists everything that changes on the way.
+// credential. docs/proxy-reference.md lists everything that changes on the way, and docs/contributors/design/proxy.md gives the reasons.
 //
 // A request passes these files in order:
 //
