@@ -3,6 +3,10 @@
 // Any cell may hold a password, because columns can be shifted or mislabelled. So messages give the position of a value and never
 // the value. An import stores a password for an existing user only if Oracle refuses the stored one, or if the user is only watched.
 // So repeating it cannot undo a rotation, a retirement or any other change.
+//
+// A source can hold outdated passwords, and passwords of other sites. Sending an outdated password to Oracle counts towards a lock, and
+// sending another site's password is a leak. So the package refuses or skips a row whenever it would have to guess. docs/fleet.md lists
+// the rules for users, under "Import formats".
 package importer
 
 import (

@@ -63,7 +63,8 @@ func (t *targetMount) update(ctx context.Context, u User, s estate.Status, dryRu
 	return fleet.Combine([]fleet.Result{result, t.warnOfUnstoredValues(ctx, u, s)})
 }
 
-// replaceRefusedPasswords replaces each password of a stored login that Oracle refuses.
+// replaceRefusedPasswords replaces each password of a stored login that Oracle refuses. It never adds a password for a user that has only
+// tokens, because an operator may have retired that password.
 func (t *targetMount) replaceRefusedPasswords(ctx context.Context, u User, s estate.Status, dryRun bool) fleet.Result {
 	stored := storedAccounts(s)
 	if s.Access == account.AccessToken {

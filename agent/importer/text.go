@@ -27,7 +27,8 @@ func ReadText(r io.Reader) (string, error) {
 	return input.Decode(data)
 }
 
-// decodeCSV returns the text of a CSV file. The encoding is the value of --encoding, which a byte-order mark overrules.
+// decodeCSV returns the text of a CSV file. The encoding is the value of --encoding, which a byte-order mark overrules. It never
+// guesses an encoding, because a wrong guess would change a password and cause a failed login.
 func decodeCSV(data []byte, encoding string) (string, error) {
 	switch {
 	case bytes.HasPrefix(data, []byte("PK\x03\x04")), bytes.HasPrefix(data, []byte("\xd0\xcf\x11\xe0")):
@@ -86,7 +87,7 @@ type csvRow struct {
 func (r csvRow) where() string { return fmt.Sprintf("row %d", r.number) }
 
 // rowsOf yields the rows of text, except empty lines. It ends after the first error. It trims no cell, because a space may be part of a
-// password.
+// password. A line inside a quoted cell is never a row, because notes often quote other logins.
 func rowsOf(text, separator string) iter.Seq2[csvRow, error] {
 	return func(yield func(csvRow, error) bool) {
 		reader := csv.NewReader(strings.NewReader(text))
