@@ -29,7 +29,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "The agent's Vault token expires in 17h 55m 0s and is not renewed"
-              description: "The Vault token of oracle-financials-agent expires in 17h 55m 0s, and it is not renewed. After that, the agent logs in again if its auth method allows it. With a token from a file or the environment it cannot log in again. Start with: systemctl status oracle-financials-agent"
+              description: "The Vault token of oracle-financials-agent expires in 17h 55m 0s, and it is not renewed. After that, the agent logs in again if its auth method allows it. If the token comes from a file or the environment, the agent cannot log in again, so replace the token. Start with: systemctl status oracle-financials-agent"
               runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-agents-vault-token-expires
       - eval_time: 5395m
         alertname: OracleFinancialsVaultTokenExpiring
@@ -39,14 +39,14 @@ tests:
               severity: warning
             exp_annotations:
               summary: "The agent's Vault token expires in 5m 0s and is not renewed"
-              description: "The Vault token of oracle-financials-agent expires in 5m 0s, and it is not renewed. After that, the agent logs in again if its auth method allows it. With a token from a file or the environment it cannot log in again. Start with: systemctl status oracle-financials-agent"
+              description: "The Vault token of oracle-financials-agent expires in 5m 0s, and it is not renewed. After that, the agent logs in again if its auth method allows it. If the token comes from a file or the environment, the agent cannot log in again, so replace the token. Start with: systemctl status oracle-financials-agent"
               runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-agents-vault-token-expires
           - exp_labels:
               job: stretched
               severity: warning
             exp_annotations:
               summary: "The agent's Vault token expires in 5m 0s and is not renewed"
-              description: "The Vault token of oracle-financials-agent expires in 5m 0s, and it is not renewed. After that, the agent logs in again if its auth method allows it. With a token from a file or the environment it cannot log in again. Start with: systemctl status oracle-financials-agent"
+              description: "The Vault token of oracle-financials-agent expires in 5m 0s, and it is not renewed. After that, the agent logs in again if its auth method allows it. If the token comes from a file or the environment, the agent cannot log in again, so replace the token. Start with: systemctl status oracle-financials-agent"
               runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-agents-vault-token-expires
       - eval_time: 90h
         alertname: OracleFinancialsVaultTokenExpiring

@@ -23,7 +23,7 @@ tests:
             exp_annotations:
               summary: "fin/gl: the password is older than its policy allows"
               description: >-
-                The password of gl is older than password_max_age. The identity domain sets no expiry, so Oracle does not end it.
+                The password of gl is older than password_max_age. The identity domain sets no expiry, so the password keeps working.
                 Start with: vault read fin/status/gl
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-is-older-than-your-policy-allows
       - {eval_time: 15m, alertname: OracleFinancialsPasswordPastMaxAge}
@@ -69,8 +69,8 @@ tests:
             exp_annotations:
               summary: "fin: the password of the directory pod needs a rotation"
               description: >-
-                Applications keep working, but the own password of the directory pod expires soon or is past its date. Without it, the
-                engine cannot rotate the passwords of the directory's integrations. Start with: vault read fin/directories/pod
+                Applications keep working, but the password of the directory pod expires soon or is past its expiry date. Without that
+                password, the engine cannot rotate the passwords of the directory's integrations. Start with: vault read fin/directories/pod
               runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directorys-own-password-expires
       - eval_time: 20m
         alertname: OracleFinancialsDirectoryPasswordExpiring
@@ -79,8 +79,8 @@ tests:
             exp_annotations:
               summary: "fin: the password of the directory pod expires within 3d 0h 0m 0s"
               description: >-
-                Applications keep working, but the own password of the directory pod expires within 3d 0h 0m 0s. After that, the engine
-                cannot rotate the passwords of the directory's integrations. Start with: vault read fin/directories/pod
+                Applications keep working, but the password of the directory pod expires within 3d 0h 0m 0s. After that, the engine cannot
+                rotate the passwords of the directory's integrations. Start with: vault read fin/directories/pod
               runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directorys-own-password-expires
 
   - name: unknown expiries of a mount are one warning, also beside another problem, and an unreadable entry is critical
@@ -105,7 +105,8 @@ tests:
               summary: "fin: the expiry of 2 password(s) is unknown"
               description: >-
                 2 password(s) of fin were stored without their dates, so they can expire without a reminder.
-                Give each the day on which it was set. Do not guess: if nobody knows the day, replace the password.
+                Set password_set_time to the day on which each password was set. Do not guess: if nobody knows the day, replace the
+                password.
                 Start with: vault list -detailed fin/status
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-expiry-is-unknown
       - eval_time: 5m
@@ -115,7 +116,7 @@ tests:
             exp_annotations:
               summary: "fin/ar: a stored entry cannot be read"
               description: >-
-                Vault's storage cannot read ar or an entry that it needs, so the engine neither checks nor rotates it.
+                The engine cannot read ar or a related entry from Vault's storage, so it neither checks nor rotates this integration.
                 Start with: vault read fin/status/ar
               runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#a-stored-entry-cannot-be-read
       - {eval_time: 15m, alertname: OracleFinancialsExpiryUnknown}

@@ -33,7 +33,7 @@ tests:
           - exp_labels: {mount: m, name: gl, severity: warning}
             exp_annotations:
               summary: "m/gl: tokens work, but the password does not"
-              description: "Nobody has read the password of gl for 35 days. Remove it or repair it. Start with: vault read m/status/gl"
+              description: "The password of gl does not work, but nobody has read it for 35 days. If no application needs the password, retire it. Otherwise store a valid one. Start with: vault read m/status/gl"
               runbook_url: https://example.com/oracle-financials/runbook/tokens.md#tokens-work-but-the-unused-password-does-not
       - eval_time: 1m
         alertname: OracleFinancialsPasswordTrouble
@@ -51,7 +51,7 @@ tests:
           - exp_labels: {mount: m, name: gl, severity: warning}
             exp_annotations:
               summary: "m/gl: the configuration needs a change"
-              description: "gl works, but its configuration breaks a rule or cannot last. Start with: vault read m/status/gl"
+              description: "gl works, but its configuration breaks a rule, or will cause a failure later. Start with: vault read m/status/gl"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-configuration-breaks-a-rule-or-cannot-last
       - eval_time: 1m
         alertname: OracleFinancialsConfigurationTrouble

@@ -42,7 +42,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: it is not known which password is current"
-              description: "Applications of gl-prod may be unable to log in, because a rotation failed and the engine cannot find out which password is current. It keeps all candidates, and an operator must name the valid one. Start with: vault read oracle-financials/status/gl-prod"
+              description: "Applications of gl-prod may be unable to log in, because a rotation failed and the engine cannot find out which password is current. The engine keeps every password that may be valid, and you must tell it which one is. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/rotation.md#it-is-unclear-which-password-is-valid
       - eval_time: 15m
         alertname: OracleFinancialsRotationUnresolved
@@ -54,7 +54,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: it is not known which password is current"
-              description: "Applications of gl-prod may be unable to log in, because a rotation failed and the engine cannot find out which password is current. It keeps all candidates, and an operator must name the valid one. Start with: vault read oracle-financials/status/gl-prod"
+              description: "Applications of gl-prod may be unable to log in, because a rotation failed and the engine cannot find out which password is current. The engine keeps every password that may be valid, and you must tell it which one is. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/rotation.md#it-is-unclear-which-password-is-valid
       - eval_time: 16m
         alertname: OracleFinancialsRotationUnresolved
@@ -101,7 +101,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the account is locked"
-              description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Stop them before you unlock it in Fusion, because Oracle can reject the right password for an hour after that. Start with: vault read oracle-financials/status/gl-prod"
+              description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Stop the applications before you unlock the user in Fusion, because Oracle can reject the right password for an hour after an unlock. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-account-is-locked
       - eval_time: 15m
         alertname: OracleFinancialsAccountLocked
@@ -113,7 +113,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the account is locked"
-              description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Stop them before you unlock it in Fusion, because Oracle can reject the right password for an hour after that. Start with: vault read oracle-financials/status/gl-prod"
+              description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Stop the applications before you unlock the user in Fusion, because Oracle can reject the right password for an hour after an unlock. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-account-is-locked
       - eval_time: 16m
         alertname: OracleFinancialsAccountLocked
@@ -160,7 +160,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the account is disabled"
-              description: "Applications of gl-prod cannot log in, because its user is not active in Oracle, or an operator disabled it in Vault. If its password was changed, store that before you enable it. Start with: vault read oracle-financials/status/gl-prod"
+              description: "Applications of gl-prod cannot log in, because its user is not active in Oracle, or an operator disabled the integration in Vault. If the password was changed, store the new one before you enable the integration. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-user-is-inactive-or-the-integration-is-disabled
       - eval_time: 15m
         alertname: OracleFinancialsAccountDisabled
@@ -172,7 +172,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the account is disabled"
-              description: "Applications of gl-prod cannot log in, because its user is not active in Oracle, or an operator disabled it in Vault. If its password was changed, store that before you enable it. Start with: vault read oracle-financials/status/gl-prod"
+              description: "Applications of gl-prod cannot log in, because its user is not active in Oracle, or an operator disabled the integration in Vault. If the password was changed, store the new one before you enable the integration. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-user-is-inactive-or-the-integration-is-disabled
       - eval_time: 16m
         alertname: OracleFinancialsAccountDisabled
@@ -322,7 +322,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the account is locked"
-              description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Stop them before you unlock it in Fusion, because Oracle can reject the right password for an hour after that. Start with: vault read oracle-financials/status/gl-prod"
+              description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Stop the applications before you unlock the user in Fusion, because Oracle can reject the right password for an hour after an unlock. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-account-is-locked
       - eval_time: 15m
         alertname: OracleFinancialsAccountLocked
@@ -334,7 +334,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the account is locked"
-              description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Stop them before you unlock it in Fusion, because Oracle can reject the right password for an hour after that. Start with: vault read oracle-financials/status/gl-prod"
+              description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Stop the applications before you unlock the user in Fusion, because Oracle can reject the right password for an hour after an unlock. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-account-is-locked
     promql_expr_test:
       - expr: 'count by (alertname, name) (ALERTS{alertstate="firing",alertname!="OracleFinancialsWatchdog"})'
@@ -364,7 +364,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the account is locked"
-              description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Stop them before you unlock it in Fusion, because Oracle can reject the right password for an hour after that. Start with: vault read oracle-financials/status/gl-prod"
+              description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Stop the applications before you unlock the user in Fusion, because Oracle can reject the right password for an hour after an unlock. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-account-is-locked
           - exp_labels:
               cluster: b
@@ -374,7 +374,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the account is locked"
-              description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Stop them before you unlock it in Fusion, because Oracle can reject the right password for an hour after that. Start with: vault read oracle-financials/status/gl-prod"
+              description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Stop the applications before you unlock the user in Fusion, because Oracle can reject the right password for an hour after an unlock. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-account-is-locked
 
   - name: "an expiring password is a warning, and critical in its last three days, without a gap or an overlap"
@@ -1026,7 +1026,7 @@ tests:
               name: gl-prod
               severity: warning
             exp_annotations:
-              summary: "oracle-financials/gl-prod: the lockout guard holds its logins"
+              summary: "oracle-financials/gl-prod: the engine has stopped logging in, to avoid a lock"
               description: "The lockout guard does not let the engine log in as gl-prod, because one more failed login could lock the account. The engine cannot verify its access until a login succeeds. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-lockout-guard-holds-the-engines-logins
       - eval_time: 40m
@@ -1038,7 +1038,7 @@ tests:
               name: gl-prod
               severity: warning
             exp_annotations:
-              summary: "oracle-financials/gl-prod: the lockout guard holds its logins"
+              summary: "oracle-financials/gl-prod: the engine has stopped logging in, to avoid a lock"
               description: "The lockout guard does not let the engine log in as gl-prod, because one more failed login could lock the account. The engine cannot verify its access until a login succeeds. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-lockout-guard-holds-the-engines-logins
       - eval_time: 41m
@@ -1434,7 +1434,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "The agent's Vault token expires in 54m 0s and is not renewed"
-              description: "The Vault token of oracle-financials-agent expires in 54m 0s, and it is not renewed. After that, the agent logs in again if its auth method allows it. With a token from a file or the environment it cannot log in again. Start with: systemctl status oracle-financials-agent"
+              description: "The Vault token of oracle-financials-agent expires in 54m 0s, and it is not renewed. After that, the agent logs in again if its auth method allows it. If the token comes from a file or the environment, the agent cannot log in again, so replace the token. Start with: systemctl status oracle-financials-agent"
               runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-agents-vault-token-expires
       - eval_time: 299m
         alertname: OracleFinancialsVaultTokenExpiring
@@ -1444,14 +1444,14 @@ tests:
               severity: warning
             exp_annotations:
               summary: "The agent's Vault token expires in 1m 0s and is not renewed"
-              description: "The Vault token of oracle-financials-agent expires in 1m 0s, and it is not renewed. After that, the agent logs in again if its auth method allows it. With a token from a file or the environment it cannot log in again. Start with: systemctl status oracle-financials-agent"
+              description: "The Vault token of oracle-financials-agent expires in 1m 0s, and it is not renewed. After that, the agent logs in again if its auth method allows it. If the token comes from a file or the environment, the agent cannot log in again, so replace the token. Start with: systemctl status oracle-financials-agent"
               runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-agents-vault-token-expires
           - exp_labels:
               job: stretched
               severity: warning
             exp_annotations:
               summary: "The agent's Vault token expires in 1m 0s and is not renewed"
-              description: "The Vault token of oracle-financials-agent expires in 1m 0s, and it is not renewed. After that, the agent logs in again if its auth method allows it. With a token from a file or the environment it cannot log in again. Start with: systemctl status oracle-financials-agent"
+              description: "The Vault token of oracle-financials-agent expires in 1m 0s, and it is not renewed. After that, the agent logs in again if its auth method allows it. If the token comes from a file or the environment, the agent cannot log in again, so replace the token. Start with: systemctl status oracle-financials-agent"
               runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-agents-vault-token-expires
       - eval_time: 300m
         alertname: OracleFinancialsVaultTokenExpiring
@@ -1476,7 +1476,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials-agent uses an old configuration"
-              description: "The last reload of the agent's configuration failed, so the agent still uses the previous one. With the new configuration it cannot restart. Start with: oracle-financials-agent validate --config /etc/oracle-financials-agent/agent.yaml"
+              description: "The last reload of the agent's configuration failed, so the agent still uses the previous one. Do not restart the agent, because it would not start with the new configuration. Start with: oracle-financials-agent validate --config /etc/oracle-financials-agent/agent.yaml"
               runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-agent-could-not-reload-its-configuration
       - eval_time: 26m
         alertname: OracleFinancialsConfigReloadFailed
@@ -1500,7 +1500,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials-agent uses an old configuration"
-              description: "The last reload of the agent's configuration failed, so the agent still uses the previous one. With the new configuration it cannot restart. Start with: oracle-financials-agent validate --config /etc/oracle-financials-agent/agent.yaml"
+              description: "The last reload of the agent's configuration failed, so the agent still uses the previous one. Do not restart the agent, because it would not start with the new configuration. Start with: oracle-financials-agent validate --config /etc/oracle-financials-agent/agent.yaml"
               runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-agent-could-not-reload-its-configuration
 
   - name: "a warning in the state ok fires one alert for its reason, until it is repaired"
@@ -1540,7 +1540,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials/gl-prod: scheduled rotations have failed"
-              description: "Applications keep working, but ten rotations of gl-prod in a row failed, or their window closed after failures. The password becomes older than its policy allows. Start with: vault read oracle-financials/status/gl-prod"
+              description: "Applications keep working, but ten rotations of gl-prod in a row failed, or the rotation window closed after failed attempts. Until you rotate the password, it can become older than its policy allows. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/rotation.md#the-engine-has-stopped-rotating
       - eval_time: 6m
         alertname: OracleFinancialsStandbyTrouble
@@ -1552,7 +1552,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials/ap-prod: the standby account of the pair has a problem"
-              description: "Applications use the other account of ap-prod, which works. The next rotation needs the standby account, but it is locked, rejected, expired or disabled, or it expires soon and a copy may still use it. Start with: vault read oracle-financials/status/ap-prod"
+              description: "Applications use the other account of ap-prod, which works. The next rotation needs the standby account, but that account cannot log in, has less access, or has a password that expires soon and that an application may still use. Start with: vault read oracle-financials/status/ap-prod"
               runbook_url: https://example.com/oracle-financials/runbook/rotation.md#the-standby-account-of-a-pair-has-a-problem
       - eval_time: 6m
         alertname: OracleFinancialsForeignFailedLogins
@@ -1564,7 +1564,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials/ar-prod: logins of other clients with this user fail"
-              description: "Applications of ar-prod risk a lock, because Oracle has rejected another application's logins with its user. About five failed logins in a row lock the account. This alert ends after a day without one. Start with: vault read oracle-financials/status/ar-prod"
+              description: "Applications of ar-prod risk a lock, because Oracle has rejected another application's logins with its user. About five failed logins in a row lock the account. This alert ends after a day without a failed login. Start with: vault read oracle-financials/status/ar-prod"
               runbook_url: https://example.com/oracle-financials/runbook/logins.md#another-programs-logins-fail
       - eval_time: 24m
         alertname: OracleFinancialsRotationStopped
@@ -1624,7 +1624,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials: it is not known which password of the directory prod is current"
-              description: "Applications keep working, but the directory prod can neither look up users nor set their passwords. A rotation of its own user failed, and an operator must find out which password is current. Start with: vault read oracle-financials/directories/prod"
+              description: "Applications keep working, but the directory prod can neither look up users nor set their passwords. A rotation of the directory's own password failed, and an operator must find out which password is current. Start with: vault read oracle-financials/directories/prod"
               runbook_url: https://example.com/oracle-financials/runbook/rotation.md#it-is-unclear-which-password-of-a-directory-is-valid
       - eval_time: 16m
         alertname: OracleFinancialsDirectoryUnresolved
@@ -1646,8 +1646,8 @@ tests:
             exp_annotations:
               summary: "oracle-financials: the expiry of the password of the directory undated is unknown"
               description: >-
-                Applications keep working, but the own password of the directory undated was stored without its date, so it can expire
-                without a reminder. Give the day on which it was set, or rotate it.
+                Applications keep working, but the password of the directory undated was stored without its date, so it can expire without a
+                reminder. Set password_set_time to the day on which the password was set, or rotate the password.
                 Start with: vault read oracle-financials/directories/undated
               runbook_url: https://example.com/oracle-financials/runbook/rotation.md#the-expiry-of-a-directorys-own-password-is-unknown
       - eval_time: 34m # The first failure ended after 10 minutes, and the second has lasted only 14.

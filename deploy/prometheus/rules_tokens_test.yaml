@@ -186,7 +186,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/ap-prod: there is no token that Oracle accepts"
-              description: "ap-prod gets no token, or the pod rejects the token. Applications that read its tokens have no access. The cause is its user or its client secret, or the pod no longer accepts such tokens. Start with: vault read oracle-financials/status/ap-prod"
+              description: "ap-prod gets no token, or the pod rejects the token. Applications that read its tokens have no access. Either its user or its client secret has a problem, or the pod no longer accepts this kind of token. Start with: vault read oracle-financials/status/ap-prod"
               runbook_url: https://example.com/oracle-financials/runbook/tokens.md#a-user-gets-no-working-token
           - exp_labels:
               job: agent
@@ -195,7 +195,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: there is no token that Oracle accepts"
-              description: "gl-prod gets no token, or the pod rejects the token. Applications that read its tokens have no access. The cause is its user or its client secret, or the pod no longer accepts such tokens. Start with: vault read oracle-financials/status/gl-prod"
+              description: "gl-prod gets no token, or the pod rejects the token. Applications that read its tokens have no access. Either its user or its client secret has a problem, or the pod no longer accepts this kind of token. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/tokens.md#a-user-gets-no-working-token
       - eval_time: 30m
         alertname: OracleFinancialsTokenRefused
@@ -323,7 +323,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials: Oracle no longer accepts the password of 2 integration(s), but their tokens work"
-              description: "Oracle rejects the passwords of 2 integration(s) of oracle-financials, but accepts tokens of the same users. Applications have read only tokens for 35 days. Remove them, or repair them as their status advises. Start with: vault list -detailed oracle-financials/status"
+              description: "Oracle rejects the passwords of 2 integration(s) of oracle-financials, but accepts tokens of the same users. Applications have read only tokens for 35 days. Retire the passwords, or fix them as each status advises. Start with: vault list -detailed oracle-financials/status"
               runbook_url: https://example.com/oracle-financials/runbook/tokens.md#oracle-refuses-the-password-but-accepts-tokens
       - eval_time: 30m
         alertname: OracleFinancialsPasswordLoginsEnded

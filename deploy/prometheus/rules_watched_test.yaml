@@ -16,8 +16,8 @@ tests:
             exp_annotations:
               summary: "fin: the directory idm does not work"
               description: >-
-                Watched users cannot be seen, so a lock of one goes unnoticed, and no password can be rotated. The directory idm rejects
-                the engine, does not respond, or has an unfinished rotation of its own password.
+                The engine cannot see whether a watched user is locked, and cannot rotate any password. The directory idm rejects the
+                engine, does not respond, or has an unfinished rotation of its own password.
                 Start with: vault read fin/directories/idm
               runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directory-does-not-work
 
@@ -36,7 +36,7 @@ tests:
               summary: "fin/vendor: logins of other clients with this user fail"
               description: >-
                 Applications of vendor risk a lock, because Oracle has rejected another application's logins with its user. About five
-                failed logins in a row lock the account. This alert ends when Oracle resets its count.
+                failed logins in a row lock the account. This alert ends when Oracle resets its failed-login counter.
                 Start with: vault read fin/status/vendor
               runbook_url: https://example.com/oracle-financials/runbook/logins.md#another-programs-logins-fail
 
@@ -77,7 +77,7 @@ tests:
             exp_annotations:
               summary: "fin/excluded: the configuration needs a change"
               description: >-
-                The configuration of excluded breaks a rule or cannot last.
+                The configuration of excluded breaks a rule, or will cause a failure later.
                 Start with: vault read fin/status/excluded
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-configuration-breaks-a-rule-or-cannot-last
 

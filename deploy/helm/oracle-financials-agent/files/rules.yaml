@@ -39,7 +39,7 @@ groups:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: it is not known which password is current"
           description: >-
             Applications of {{ $labels.name }} may be unable to log in, because a rotation failed and the engine cannot find out which
-            password is current. It keeps all candidates, and an operator must name the valid one.
+            password is current. The engine keeps every password that may be valid, and you must tell it which one is.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/rotation.md#it-is-unclear-which-password-is-valid
 
@@ -61,8 +61,8 @@ groups:
         annotations:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: the account is locked"
           description: >-
-            The directory reports that the account of {{ $labels.name }} is locked, so its applications cannot log in. Stop them
-            before you unlock it in Fusion, because Oracle can reject the right password for an hour after that.
+            The directory reports that the account of {{ $labels.name }} is locked, so its applications cannot log in. Stop the applications
+            before you unlock the user in Fusion, because Oracle can reject the right password for an hour after an unlock.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-account-is-locked
 
@@ -96,7 +96,7 @@ groups:
             {{ if printf "oracle_financials_credential_watched{mount=%q,name=%q}" $labels.mount $labels.name | query }}The
             watched user of {{ $labels.name }} is not active in Oracle and cannot log in, or an operator disabled the integration in
             Vault.{{ else }}Applications of {{ $labels.name }} cannot log in, because its user is not active in Oracle, or an operator
-            disabled it in Vault. If its password was changed, store that before you enable it.{{ end }}
+            disabled the integration in Vault. If the password was changed, store the new one before you enable the integration.{{ end }}
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-user-is-inactive-or-the-integration-is-disabled
 
@@ -291,7 +291,8 @@ groups:
         annotations:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: the password is older than its policy allows"
           description: >-
-            The password of {{ $labels.name }} is older than password_max_age. The identity domain sets no expiry, so Oracle does not end it.
+            The password of {{ $labels.name }} is older than password_max_age. The identity domain sets no expiry, so the password keeps
+            working.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-is-older-than-your-policy-allows
 
@@ -305,7 +306,7 @@ groups:
           summary: "{{ $labels.mount }}: the expiry of {{ $value }} password(s) is unknown"
           description: >-
             {{ $value }} password(s) of {{ $labels.mount }} were stored without their dates, so they can expire without a reminder.
-            Give each the day on which it was set. Do not guess: if nobody knows the day, replace the password.
+            Set password_set_time to the day on which each password was set. Do not guess: if nobody knows the day, replace the password.
             Start with: vault list -detailed {{ $labels.mount }}/status
           runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-expiry-is-unknown
 
@@ -317,7 +318,8 @@ groups:
         annotations:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: a stored entry cannot be read"
           description: >-
-            Vault's storage cannot read {{ $labels.name }} or an entry that it needs, so the engine neither checks nor rotates it.
+            The engine cannot read {{ $labels.name }} or a related entry from Vault's storage, so it neither checks nor rotates this
+            integration.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#a-stored-entry-cannot-be-read
 
@@ -497,7 +499,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.mount }}/{{ $labels.name }}: the lockout guard holds its logins"
+          summary: "{{ $labels.mount }}/{{ $labels.name }}: the engine has stopped logging in, to avoid a lock"
           description: >-
             The lockout guard does not let the engine log in as {{ $labels.name }}, because one more failed login could lock the
             account. The engine cannot verify its access until a login succeeds.
@@ -560,8 +562,8 @@ groups:
         annotations:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: scheduled rotations have failed"
           description: >-
-            Applications keep working, but ten rotations of {{ $labels.name }} in a row failed, or their window closed after
-            failures. The password becomes older than its policy allows.
+            Applications keep working, but ten rotations of {{ $labels.name }} in a row failed, or the rotation window closed after failed
+            attempts. Until you rotate the password, it can become older than its policy allows.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/rotation.md#the-engine-has-stopped-rotating
 
@@ -574,7 +576,7 @@ groups:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: the standby account of the pair has a problem"
           description: >-
             Applications use the other account of {{ $labels.name }}, which works. The next rotation needs the standby account,
-            but it is locked, rejected, expired or disabled, or it expires soon and a copy may still use it.
+            but that account cannot log in, has less access, or has a password that expires soon and that an application may still use.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/rotation.md#the-standby-account-of-a-pair-has-a-problem
 
@@ -591,7 +593,8 @@ groups:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: the configuration needs a change"
           description: >-
             {{ if printf "oracle_financials_credential_watched{mount=%q,name=%q}" $labels.mount $labels.name | query }}The
-            configuration of {{ $labels.name }}{{ else }}{{ $labels.name }} works, but its configuration{{ end }} breaks a rule or cannot last.
+            configuration of {{ $labels.name }}{{ else }}{{ $labels.name }} works, but its configuration{{ end }} breaks a rule, or will
+            cause a failure later.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-configuration-breaks-a-rule-or-cannot-last
 
@@ -613,7 +616,7 @@ groups:
             Applications of {{ $labels.name }} risk a lock, because Oracle has rejected another application's logins with its user. About
             five failed logins in a row lock the account. This alert ends
             {{ if printf "oracle_financials_credential_watched{mount=%q,name=%q}" $labels.mount $labels.name | query }}when
-            Oracle resets its count.{{ else }}after a day without one.{{ end }}
+            Oracle resets its failed-login counter.{{ else }}after a day without a failed login.{{ end }}
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/logins.md#another-programs-logins-fail
 
@@ -626,7 +629,7 @@ groups:
           summary: "{{ $labels.mount }}: it is not known which password of the directory {{ $labels.directory }} is current"
           description: >-
             Applications keep working, but the directory {{ $labels.directory }} can neither look up users nor set their passwords. A
-            rotation of its own user failed, and an operator must find out which password is current.
+            rotation of the directory's own password failed, and an operator must find out which password is current.
             Start with: vault read {{ $labels.mount }}/directories/{{ $labels.directory }}
           runbook_url: https://example.com/oracle-financials/runbook/rotation.md#it-is-unclear-which-password-of-a-directory-is-valid
 
@@ -657,10 +660,10 @@ groups:
         annotations:
           summary: "{{ $labels.mount }}: the directory {{ $labels.directory }} does not work"
           description: >-
-            {{ if printf "oracle_financials_credential_watched{mount=%q,directory=%q}" $labels.mount $labels.directory | query }}Watched
-            users cannot be seen, so a lock of one goes unnoticed, and no password can be rotated.{{ else }}Applications keep working, but
-            the engine cannot rotate their passwords, and notices a lock only when a login fails.{{ end }} The
-            directory {{ $labels.directory }} rejects the engine, does not respond, or has an unfinished rotation of its own password.
+            {{ if printf "oracle_financials_credential_watched{mount=%q,directory=%q}" $labels.mount $labels.directory | query }}The engine
+            cannot see whether a watched user is locked, and cannot rotate any password.{{ else }}Applications keep working, but the engine
+            cannot rotate their passwords, and notices a lock only when a login fails.{{ end }} The directory {{ $labels.directory }}
+            rejects the engine, does not respond, or has an unfinished rotation of its own password.
             Start with: vault read {{ $labels.mount }}/directories/{{ $labels.directory }}
           runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directory-does-not-work
 
@@ -685,8 +688,8 @@ groups:
         annotations:
           summary: "{{ $labels.mount }}: the expiry of the password of the directory {{ $labels.directory }} is unknown"
           description: >-
-            Applications keep working, but the own password of the directory {{ $labels.directory }} was stored without its date, so
-            it can expire without a reminder. Give the day on which it was set, or rotate it.
+            Applications keep working, but the password of the directory {{ $labels.directory }} was stored without its date, so it can
+            expire without a reminder. Set password_set_time to the day on which the password was set, or rotate the password.
             Start with: vault read {{ $labels.mount }}/directories/{{ $labels.directory }}
           runbook_url: https://example.com/oracle-financials/runbook/rotation.md#the-expiry-of-a-directorys-own-password-is-unknown
 
@@ -715,8 +718,8 @@ groups:
         annotations:
           summary: "{{ $labels.mount }}: the password of the directory {{ $labels.directory }} needs a rotation"
           description: >-
-            Applications keep working, but the own password of the directory {{ $labels.directory }} expires soon or is past its date.
-            Without it, the engine cannot rotate the passwords of the directory's integrations.
+            Applications keep working, but the password of the directory {{ $labels.directory }} expires soon or is past its expiry date.
+            Without that password, the engine cannot rotate the passwords of the directory's integrations.
             Start with: vault read {{ $labels.mount }}/directories/{{ $labels.directory }}
           runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directorys-own-password-expires
 
@@ -729,7 +732,7 @@ groups:
         annotations:
           summary: "{{ $labels.mount }}: the password of the directory {{ $labels.directory }} expires within {{ $value | humanizeDuration }}"
           description: >-
-            Applications keep working, but the own password of the directory {{ $labels.directory }} expires within
+            Applications keep working, but the password of the directory {{ $labels.directory }} expires within
             {{ $value | humanizeDuration }}. After that, the engine cannot rotate the passwords of the directory's integrations.
             Start with: vault read {{ $labels.mount }}/directories/{{ $labels.directory }}
           runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directorys-own-password-expires
@@ -870,7 +873,7 @@ groups:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: there is no token that Oracle accepts"
           description: >-
             {{ $labels.name }} gets no token, or the pod rejects the token. Applications that read its tokens have no
-            access. The cause is its user or its client secret, or the pod no longer accepts such tokens.
+            access. Either its user or its client secret has a problem, or the pod no longer accepts this kind of token.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/tokens.md#a-user-gets-no-working-token
 
@@ -897,7 +900,8 @@ groups:
         annotations:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: tokens work, but the password does not"
           description: >-
-            Nobody has read the password of {{ $labels.name }} for 35 days. Remove it or repair it.
+            The password of {{ $labels.name }} does not work, but nobody has read it for 35 days. If no application needs the password,
+            retire it. Otherwise store a valid one.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/tokens.md#tokens-work-but-the-unused-password-does-not
 
@@ -976,7 +980,7 @@ groups:
           summary: "{{ $labels.mount }}: Oracle no longer accepts the password of {{ $value }} integration(s), but their tokens work"
           description: >-
             Oracle rejects the passwords of {{ $value }} integration(s) of {{ $labels.mount }}, but accepts tokens of the same
-            users. Applications have read only tokens for 35 days. Remove them, or repair them as their status advises.
+            users. Applications have read only tokens for 35 days. Retire the passwords, or fix them as each status advises.
             Start with: vault list -detailed {{ $labels.mount }}/status
           runbook_url: https://example.com/oracle-financials/runbook/tokens.md#oracle-refuses-the-password-but-accepts-tokens
 
@@ -993,8 +997,8 @@ groups:
         annotations:
           summary: "{{ $labels.mount }}: Oracle rejects {{ $value }} password(s) that applications may still send"
           description: >-
-            Applications that send these passwords cannot log in, but tokens of the same users work. Before password_end_date,
-            somebody probably set another password. After it, change the applications to read a token.
+            Applications that send these passwords cannot log in, but tokens of the same users work. If password_end_date has not come yet,
+            somebody has probably set another password. Otherwise change the applications to read tokens.
             Start with: vault list -detailed {{ $labels.mount }}/status
           runbook_url: https://example.com/oracle-financials/runbook/tokens.md#oracle-refuses-the-password-but-accepts-tokens
 
@@ -1114,8 +1118,8 @@ groups:
           summary: "The agent's Vault token expires in {{ $value | humanizeDuration }} and is not renewed"
           description: >-
             The Vault token of oracle-financials-agent expires in {{ $value | humanizeDuration }}, and it is not renewed. After
-            that, the agent logs in again if its auth method allows it. With a token from a file or the environment it cannot log
-            in again.
+            that, the agent logs in again if its auth method allows it. If the token comes from a file or the environment, the agent cannot
+            log in again, so replace the token.
             Start with: systemctl status oracle-financials-agent
           runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-agents-vault-token-expires
 
@@ -1127,8 +1131,8 @@ groups:
         annotations:
           summary: "oracle-financials-agent uses an old configuration"
           description: >-
-            The last reload of the agent's configuration failed, so the agent still uses the previous one. With the new
-            configuration it cannot restart.
+            The last reload of the agent's configuration failed, so the agent still uses the previous one. Do not restart the agent, because
+            it would not start with the new configuration.
             Start with: oracle-financials-agent validate --config /etc/oracle-financials-agent/agent.yaml
           runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-agent-could-not-reload-its-configuration
 
