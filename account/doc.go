@@ -155,7 +155,7 @@
 //	which logins a write sends        planWrite in rotation/write_plan.go
 //	a directory's or signer's status  directory_verdict.go and signer_verdict.go
 //	how a check is recorded           check_result.go
-//	what a success rests on           docs/contributors/design/evidence.md lists the functions
+//	what a success rests on           docs/contributors/design/README.md lists the functions
 //	where a directory sets passwords  Directory.CheckAddressAllowed; rotation/store/directory_pods.go stores the addresses
 //	restores and copies               password_ownership.go
 //	what a round of lookups notices   lookup.go; rotation/lookup_round.go runs a round
