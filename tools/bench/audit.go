@@ -19,7 +19,8 @@ const (
 	auditIntegrations = 100
 )
 
-// measureAudit compares a mount that has a full audit record with a new one.
+// measureAudit compares a mount that has a full audit record with a new one. For comparison, 1,000 users with monthly rotations
+// produce about 13,000 events in 400 days.
 func (b *bench) measureAudit(ctx context.Context) error {
 	s, err := b.newTestbed(ctx)
 	if err != nil {

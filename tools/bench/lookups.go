@@ -31,6 +31,7 @@ const (
 )
 
 // measureLookUps restarts an engine whose integrations have an identity domain, and watches the domain, readers and the agent.
+// No check is due, and the simulated domain responds at once. At the end a user is locked, to prove that a notification would arrive.
 func (b *bench) measureLookUps(ctx context.Context) error {
 	s, err := b.newTestbed(ctx)
 	if err != nil {

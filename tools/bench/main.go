@@ -107,10 +107,15 @@ func run(ctx context.Context, only, baseline string, quick bool) error {
 	return writeManual(benchmarks, planning)
 }
 
-// choose returns the named parts, or all of them if names is empty.
+// runsOnlyOnRequest reports whether the manual shows none of the part's figures, so that a run that writes the manual can skip it.
+func (p part) runsOnlyOnRequest() bool {
+	return slices.Contains([]string{"import", "audit", "lookups", "rounds", "match"}, p.name)
+}
+
+// choose returns the named parts. If names is empty, it returns those that the manual needs.
 func choose(names string) ([]part, error) {
 	if names == "" {
-		return parts(), nil
+		return slices.DeleteFunc(parts(), part.runsOnlyOnRequest), nil
 	}
 
 	var known []string

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -115,8 +116,11 @@ func TestChoose(t *testing.T) {
 	if chosen, err := choose("sweep,reads"); err != nil || len(chosen) != 2 || chosen[0].name != "reads" {
 		t.Errorf("got %v, %v, want reads and sweep", chosen, err)
 	}
-	if all, err := choose(""); err != nil || len(all) != len(parts()) {
-		t.Errorf("got %v, %v, want all parts", all, err)
+	if usual, err := choose(""); err != nil || len(usual) == 0 || slices.ContainsFunc(usual, part.runsOnlyOnRequest) {
+		t.Errorf("got %v, %v, want only the parts that the manual needs", usual, err)
+	}
+	if chosen, err := choose("match"); err != nil || len(chosen) != 1 {
+		t.Errorf("got %v, %v, want match", chosen, err)
 	}
 	if _, err := choose("speed"); err == nil {
 		t.Error("an unknown part was accepted")

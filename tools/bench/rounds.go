@@ -32,7 +32,8 @@ type watchedMount struct {
 	lookUpsPerSecond        []float64
 }
 
-// measureRounds compares reads during rounds of look-ups with reads just before and after them.
+// measureRounds compares reads during rounds of look-ups with reads just before and after them. The simulated domain runs in the
+// client's process, so its work counts towards the latencies.
 func (b *bench) measureRounds(ctx context.Context) (err error) {
 	m := &watchedMount{}
 	if m.testbed, err = b.newTestbed(ctx); err != nil {
