@@ -4,6 +4,30 @@
 #   make soak             all parts, with a new seed
 #   make soak-PART        one part
 #   make soak SEED=1234   the choices of an earlier run
+#
+# The parts play long waits at the product's default pace, except with the race detector. Consecutive seeds choose each set-up, crash point,
+# page and package in turn.
+#
+#   setups        each event of the simulation, on a fixed list of set-ups
+#   years         three years of two set-ups that the seed chooses
+#   crashes       every kind of fault at each crash point of a rotation and at a seventh of the others, and new pairs of faults
+#   keys          every kind of fault at each crash point of a signer or a client secret, new sequences with tokens, and 1,000 secrets
+#   sequences     new sequences of writes, checks, rotations and faults
+#   proxies       new stories that search for a lockout by the proxy
+#   playbooks     new stories of repeated writes. Run it after you change the rules for writes.
+#   incidents     new stories of overlapping faults. Run it after you change the notifier, or which problem a status shows.
+#   mails         new stories of an operator who reads only the mails. Run it after you change the advice, the guard or the notifier.
+#   pace          the galleries of mails, the healthy years, the stories of crashes and the tests of rotation, at the default pace
+#   commands      every command of the agent with every kind of integration
+#   properties    new cases of each short property test
+#   samples       a year of notifications, and large samples of generated passwords
+#   kills         more kills, lost leaders and rotations under load, on a real Vault
+#   clusters      every upgrade by images, the test cluster's own tests, and commands for more users on a real Vault
+#   alerts        the tests of the alert rules, at full length
+#   browser       a quarter of the pages, on every display
+#   race          the untagged tests of half of the packages in test/sim, cmd and podtest, with the race detector
+#   race-sample   the tagged tests of a package that the seed chooses, with the race detector
+#   vault         the build of Vault from source. After a change in tools/vault, run make vault-check, which also checks its module.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
