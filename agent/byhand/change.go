@@ -83,7 +83,7 @@ func (c *passwordChange) introduceAndConfirm(ctx context.Context) (step, error) 
 	c.warnIfPasswordLoginsEnded()
 
 	if s.PasswordRefused {
-		c.sayf("Stop every application now, unless it uses the proxy: each login with the rejected password brings a lock closer.")
+		c.sayf("Stop every application now, unless it uses the proxy. Each login with the rejected password brings the account closer to a lock.")
 	} else {
 		c.sayf("Stop every application, unless it uses the proxy, or reads Vault each minute and stops when that fails.")
 	}
@@ -97,8 +97,8 @@ func (c *passwordChange) introduceAndConfirm(ctx context.Context) (step, error) 
 
 	// The change may be needless if Oracle rejects only Vault's logins, or if the engine rotates the password in time.
 	if s.PasswordRefused && s.State == account.StateRejected && !s.PasswordExpiredOrReplaced(c.now()) {
-		c.sayf("If applications still work, answer no and change nothing: Oracle may be rejecting only Vault. When that has ended, run `%s`. "+
-			"But go on if they may have a newer password than Vault, as after a restore or a change in Fusion.",
+		c.sayf("If applications still work, answer no and change nothing: Oracle may be rejecting only Vault. When Oracle accepts Vault's logins "+
+			"again, run `%s`. But go on if applications may have a newer password than Vault, as after a restore or a change in Fusion.",
 			shell.Mount(c.mount).Write("reconcile/"+c.name, "action=release"))
 	}
 	if s.RotatesInTime(c.now()) && !s.Critical() {
@@ -114,7 +114,7 @@ func (c *passwordChange) introduceAndConfirm(ctx context.Context) (step, error) 
 
 // warnIfPasswordLoginsEnded warns that a new password would not help, if the status shows that Oracle has ended password logins or may have.
 func (c *passwordChange) warnIfPasswordLoginsEnded() {
-	const useless = "A new password would not help then, and would end a valid one."
+	const useless = "A new password would not help then, and would replace a valid password."
 	switch {
 	case c.status.PasswordLoginsMaybeEnded:
 		c.sayf("%s %s", wording.DeadlineAdvice, useless)
@@ -236,8 +236,8 @@ func (c *passwordChange) showFusionInstructions(context.Context) (step, error) {
 	c.sayf("To change the password, give %s a new one %s, unless it has a valid one that you want to store. "+
 		"Unlock or activate the user if necessary, and answer done.", c.settings.Username, how)
 	if c.sawRefusalOrLock {
-		c.sayf("If you set a password, sign in to Fusion once with it, so that Oracle counts failed logins from 0 again. " +
-			"If you activate the user, lock and unlock it for the same reason.")
+		c.sayf("If you set a password, sign in to Fusion once with it, so that Oracle resets its failed-login counter. If you activate the user, " +
+			"lock and unlock it for the same reason.")
 	}
 	return c.askIfDoneInFusion, nil
 }
@@ -299,5 +299,5 @@ func RefuseWatched(s estate.Status) error {
 	if !s.Watched() {
 		return nil
 	}
-	return fmt.Errorf("%s is only watched, so Vault has no password to change: change it in Fusion, and give it to whoever uses it", s.Name)
+	return fmt.Errorf("%s is only watched, so Vault has no password to change: change the password in Fusion, and give it to whoever uses it", s.Name)
 }

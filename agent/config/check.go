@@ -139,7 +139,7 @@ func (c Config) topLevelFaults() []Fault {
 	if len(c.Receivers) > 0 && c.StateDir == "" {
 		faults = append(faults, Fault{
 			Key:  "receivers",
-			Text: "need state_dir, because without it each restart of the agent sends all open problems again: set it to a persistent folder",
+			Text: "need state_dir, because otherwise the agent sends all open problems again at each restart: set state_dir to a persistent folder",
 		})
 	}
 	return faults

@@ -93,7 +93,7 @@ func (r Receiver) oauthFaults(key string) []Fault {
 	if r.PasswordFile != "" {
 		return []Fault{{
 			Key:  join(key, "password_file"),
-			Text: "cannot be combined with OAuth: remove either it, or token_url, client_id, client_secret_file and scope",
+			Text: "cannot be combined with OAuth: remove either this key, or token_url, client_id, client_secret_file and scope",
 		}}
 	}
 

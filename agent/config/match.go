@@ -29,7 +29,7 @@ func (c Config) matchFaults() (faults []Fault) {
 			faults = append(faults, Fault{
 				Key:             key,
 				mayBeSideEffect: true,
-				Text:            "is empty: add names, pods or owners, or remove it so that the receiver hears of everything",
+				Text:            "is empty: add names, pods or owners, or remove it so that the receiver is notified of everything",
 			})
 		}
 		faults = append(faults, patternFaults(key+".names", r.Match.Names)...)
@@ -41,8 +41,8 @@ func (c Config) matchFaults() (faults []Fault) {
 	if first >= 0 && !slices.ContainsFunc(c.Receivers, Receiver.hearsEverything) {
 		faults = append(faults, Fault{
 			Key: keyAt(first),
-			Text: "needs another receiver that hears of everything, or some problems would reach nobody: " +
-				"add one that has neither match nor min_severity: critical",
+			Text: "needs another receiver that is notified of everything, or some problems would reach nobody: add one that has neither match " +
+				"nor min_severity: critical",
 		})
 	}
 	return faults

@@ -72,8 +72,8 @@ func (p Proxy) loginFaults(section string) []Fault {
 	}
 	return []Fault{{
 		Key: join(section, "login"),
-		Text: "is missing, so every machine that reaches the proxy of " + p.Integration + " would act as its user: set login to connector, " +
-			"give web_config_file users or RequireAndVerifyClientCert with a client_ca_file, or set login to none to admit everybody",
+		Text: "is missing, so every machine that reaches the proxy of " + p.Integration + " would act as its user. You can set login to " +
+			"connector, or give web_config_file users or RequireAndVerifyClientCert with a client_ca_file. To admit everybody, set login to none",
 	}}
 }
 

@@ -135,8 +135,8 @@ func (c call) errorResponseFault(response *api.ResponseError) *Fault {
 	case response.StatusCode == http.StatusForbidden && saysInvalidToken(message):
 		return fail(Denied, "the agent's Vault token is no longer valid: if you ran a command, log in to Vault and run it again")
 	case response.StatusCode == http.StatusForbidden:
-		return fail(Denied, "Vault denied the agent's token the capability %s on %s: "+
-			"give the token the policy %s with the path of this mount; if the engine was moved, correct mounts",
+		return fail(Denied, "Vault denied the agent's token the capability %s on %s: give the token the policy %s with the path of this mount. "+
+			"If the engine was moved, correct mounts",
 			c.capability, c.fullPath(), c.policyFileAdvice())
 	case response.StatusCode == http.StatusNotFound && saysNoMount(message):
 		return fail(NotFound, "no engine is mounted at %s: if it was moved, correct mounts (vault secrets list shows where it is)", c.mount)

@@ -60,8 +60,8 @@ func TestFaultKindAndAdvice(t *testing.T) {
 		"denied report": {
 			respond(403, `{"errors":["1 error occurred:\n\t* permission denied\n\n"]}`), report, engine.Denied,
 			"Vault denied the agent's token the capability read on oracle-financials/report: " +
-				"give the token the policy deploy/policies/agent.hcl, or operator.hcl for a person, with the path of this mount; " +
-				"if the engine was moved, correct mounts",
+				"give the token the policy deploy/policies/agent.hcl, or operator.hcl for a person, with the path of this mount. " +
+				"If the engine was moved, correct mounts",
 		},
 		"expired token": {
 			respond(403, `{"errors":["2 errors occurred:\n\t* permission denied\n\t* invalid token\n\n"]}`), report,
@@ -114,7 +114,7 @@ func TestFaultKindAndAdvice(t *testing.T) {
 		},
 		"audit failure": {
 			respond(500, `{"errors":["internal error"]}`), sweep, engine.Broken,
-			"writes to syslog, which rejects large entries: check Vault's log",
+			"write to syslog, which rejects large entries): check Vault's log",
 		},
 		"storage error": {
 			respond(500, `{"errors":["1 error occurred:\n\t* storage is gone\n\n"]}`), report, engine.Broken,
@@ -126,7 +126,7 @@ func TestFaultKindAndAdvice(t *testing.T) {
 		},
 		"a quota": {
 			respond(429, `{"errors":["request path \"x\": rate limit quota exceeded"]}`), report, engine.Unreachable,
-			"increase the quota, or the agent's interval",
+			"increase the quota or the agent's interval",
 		},
 		"proxy's error page": {respond(502, "<html>canary</html>"), report, engine.Unreachable, "returned 502: check that Vault is running"},
 		"proxy's login page": {

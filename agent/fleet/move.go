@@ -61,9 +61,9 @@ func (m PodMove) CheckTarget(to string, fingerprints []string) error {
 	case len(fingerprints) > 0 && !slices.Equal(normalizeCAFingerprints(fingerprints), normalizeCAFingerprints(m.caFingerprints())):
 		problem = "--ca-fingerprint names another CA: ask the administrator why"
 	case m.TargetCARecentlyChanged && (to == "" || len(fingerprints) == 0):
-		problem = "its CA has changed in the last seven days: if this is the one that you expect, name it with --to and --ca-fingerprint"
+		problem = "its CA has changed in the last seven days: if this is the CA that you expect, name it with --to and --ca-fingerprint"
 	case m.TargetRecentlyChanged && to == "":
-		problem = "its target has changed in the last seven days: if this is the one that you expect, name the address with --to"
+		problem = "its target has changed in the last seven days: if this is the target that you expect, name the address with --to"
 	default:
 		return nil
 	}
@@ -144,8 +144,8 @@ type movedEntry struct {
 func (e movedEntry) result(address string) Result {
 	var warnings []string
 	if len(e.UntestedUsernames) > 0 {
-		warnings = []string{"it is not known whether the new address accepts " + strings.Join(e.UntestedUsernames, " and ") +
-			": a password that is rejected, past its expiry or being rotated moves without a login, so read the status afterwards"}
+		warnings = []string{"it is not known whether the new address accepts " + strings.Join(e.UntestedUsernames, " and ") + ". A password that " +
+			"is rejected, past its expiry or being rotated moves without a login, so read the status afterwards"}
 	}
 
 	switch e.Result {

@@ -175,8 +175,8 @@ func (r Rotator) withRepairAdvice(ctx context.Context, s estate.Status, result R
 		return result
 	}
 	_, missing := rotatingAccount(now)
-	return Resultf(Failed, "the pod no longer has the user %s: create it with its roles and any password and run this command again, "+
-		"or run `vault delete %s force=true`", cmp.Or(missing.Username, s.Username), shell.Quote(s.Mount+"/integrations/"+s.Name))
+	return Resultf(Failed, "the pod no longer has the user %s. Create the user with its roles and any password, and run this command again. If "+
+		"you no longer need the user, run `vault delete %s force=true`", cmp.Or(missing.Username, s.Username), shell.Quote(s.Mount+"/integrations/"+s.Name))
 }
 
 // verifyToken checks that the integration's tokens work. If they do, the outcome is Done, or Unchanged if a token had already worked after

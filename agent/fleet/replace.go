@@ -78,8 +78,8 @@ func directorySecretWarnings(mount estate.Mount) map[string][]string {
 				secret = "password"
 				repair = "run `" + shell.Mount(mount.Path).Write(path+"/rotate") + "`"
 			}
-			warnings = append(warnings, fmt.Sprintf("this command does not replace the %s of %s, which can reset any user's password: "+
-				"if that may have leaked too, let an administrator %s, and then repeat this command with a later time", secret, path, repair))
+			warnings = append(warnings, fmt.Sprintf("this command does not replace the %s of %s, which can reset any user's password. If that "+
+				"credential may have leaked too, let an administrator %s, and then repeat this command with a later time", secret, path, repair))
 		}
 		byPod[s.ServerURL] = warnings
 	}
@@ -93,7 +93,7 @@ func unreplacedLeakWarning(s estate.Status, usernames []string) string {
 	if s.Standby != nil || s.Reason == account.ReasonDisabledInVault {
 		return warning
 	}
-	return warning + "; if only the pod does not respond, you can instead disable the integration with `" +
+	return warning + ". If the only problem is that the pod does not respond, you can instead disable the integration with `" +
 		shell.Mount(s.Mount).Patch("integrations/"+s.Name, "disabled=true") + "`, and run this command again"
 }
 

@@ -21,8 +21,8 @@ type RetireOptions struct {
 func Retire(e *engine.Client, o RetireOptions) Action {
 	return func(ctx context.Context, s estate.Status, dryRun bool) Result {
 		if s.Watched() {
-			return Resultf(Skipped, "is only watched, so Vault has no password to retire, and the one in Oracle stays valid: "+
-				"leave it out or, if nobody needs the user any more, deactivate it in Fusion")
+			return Resultf(Skipped, "is only watched, so Vault has no password to retire, and the one in Oracle stays valid. Leave this "+
+				"integration out. If nobody needs the user any more, deactivate it in Fusion")
 		}
 
 		var response struct {

@@ -55,7 +55,7 @@ func (r Rotator) rotateOnce(ctx context.Context, s estate.Status, withoutPasswor
 	case s.HasClientSecret():
 		return Resultf(withoutPassword, "has a client secret, which the engine does not regenerate")
 	case !settings.HasPassword && withoutPassword == Skipped:
-		return Resultf(Skipped, "has no password: leave it out or, if its retired password has leaked, use the command replace")
+		return Resultf(Skipped, "has no password: leave it out. If its retired password has leaked, use the command replace")
 	case !settings.HasPassword:
 		return Resultf(Unchanged, "has no password")
 	case settings.Directory == "" && !settings.SelfManaged:
@@ -183,7 +183,8 @@ func (r Rotator) requestAndAwaitRotation(ctx context.Context, before estate.Stat
 	case s.CredentialVersion == before.CredentialVersion && !resumed:
 		return s, Resultf(Unfinished, "the rotation has not started yet: run the command again").withWarnings(warnings...)
 	case !resumed && oneshot.RotationOutcomeOf(before, s, waited) != oneshot.Rotated:
-		return s, Resultf(Unfinished, "not rotated, because somebody stored another password in the meantime: to replace it, run the command again")
+		return s, Resultf(Unfinished, "not rotated, because somebody stored another password in the meantime: to replace that password too, run "+
+			"the command again")
 	case waited: // the warnings describe the rotation while it was unfinished, and are out of date
 		warnings = nil
 	}

@@ -107,8 +107,8 @@ func Set(e *engine.Client, fields engine.Fields, selection Selection) Action {
 
 		turnsRotationOn := fields["auto_rotate"] == true && stored["password_set"] == true
 		if turnsRotationOn && written.NextRotation == "" {
-			warnings = append(warnings, "no rotation is scheduled yet: check that it has a directory, "+
-				"and a policy with rotate_before_expiry, rotation_period or rotation_schedule that is not frozen")
+			warnings = append(warnings, "no rotation is scheduled yet: check that the integration has a directory, and a policy with "+
+				"rotate_before_expiry, rotation_period or rotation_schedule that is not frozen")
 		}
 		return result.withWarnings(warnings...)
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 // watchedAdvice is the message of a command that was to change the password of a watched user.
-const watchedAdvice = "is only watched, so Vault never sets its password: change it in Fusion, and give it to whoever uses it"
+const watchedAdvice = "is only watched, so Vault never sets its password: change the password in Fusion, and give it to whoever uses it"
 
 // skipWatched returns the result of a command that had to end the password of a watched user.
 func skipWatched(s estate.Status) Result {

@@ -148,9 +148,9 @@ func (s *sheet) checkHeader(o Options) error {
 	needsPassword := !given(fieldSigner) && !o.watches()
 	hasUsers := s.hasColumnFor(fieldUsername) && (s.hasColumnFor(fieldPassword) || !needsPassword)
 	if !hasUsers && s.hasClientSecret() {
-		return fmt.Errorf("the header in row %d has client secrets, which import does not take: store each with "+
-			"`vault write MOUNT/integrations/NAME server_url=ADDRESS client_id=ID client_secret=@FILE token_url=DOMAIN scope=SCOPE`, "+
-			"and if other columns hold users with passwords, add --map username=COLUMN --map password=COLUMN", s.headerRow)
+		return fmt.Errorf("the header in row %d has client secrets, which import does not take. Store each with `vault write "+
+			"MOUNT/integrations/NAME server_url=ADDRESS client_id=ID client_secret=@FILE token_url=DOMAIN scope=SCOPE`. If other columns hold "+
+			"users with passwords, add --map username=COLUMN --map password=COLUMN", s.headerRow)
 	}
 
 	if len(s.columnsByField) == 0 {

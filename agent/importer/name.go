@@ -173,7 +173,7 @@ func (a *nameAllocator) claim(u User) error {
 	_, exists := a.missingFromSource[u.integrationName()]
 	switch {
 	case u.hostDisallowed:
-		return u.errorf(fieldURL, "is not among the mount's allowed_hosts: if it is a pod, ask an administrator to write the whole list with it")
+		return u.errorf(fieldURL, "is not among the mount's allowed_hosts: if it is a pod, ask an administrator to add it by writing the whole list")
 	case u.nameErr != nil:
 		return u.nameErr
 	case exists:

@@ -291,7 +291,7 @@ func (u User) checkFields() error {
 	for _, password := range []string{u.get(fieldPassword), u.get(fieldStandbyPassword)} {
 		for _, field := range []string{fieldName, fieldUsername, fieldOwner, fieldDescription} {
 			if len(password) >= input.MinPassword && strings.Contains(u.get(field), password) {
-				return u.errorf(field, "contains the password, which status would then show: remove it there")
+				return u.errorf(field, "contains the password, which status would then show: remove the password from this value")
 			}
 		}
 	}

@@ -87,8 +87,8 @@ func alreadyStoredResult(s estate.Status) fleet.Result {
 func (t *targetMount) giveLogin(ctx context.Context, u User, s estate.Status, dryRun bool) fleet.Result {
 	// With only tokens, the engine would stop reporting the expiry of the password that somebody else still uses.
 	if u.get(fieldPassword) == "" {
-		return fleet.Resultf(fleet.Skipped, "is watched, and with only tokens its password's expiry would go unnoticed: "+
-			"if nobody needs that password, run %s", t.patchCommand(s, "watch_only=false signer=SIGNER"))
+		return fleet.Resultf(fleet.Skipped, "is watched, and with only tokens its password's expiry would go unnoticed. If nobody needs that "+
+			"password, run %s", t.patchCommand(s, "watch_only=false signer=SIGNER"))
 	}
 
 	// By these two fields the engine recognizes an import, and sends no password again that Oracle has rejected.

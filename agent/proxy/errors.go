@@ -31,8 +31,8 @@ const reportService = "/xmlpserver/services/ExternalReportWSSService"
 var (
 	errRefused = &statusError{http.StatusBadGateway, Refused, "oracle rejected the integration's credential and did not process the request: " +
 		"send the request again later, and check the integration's status in Vault"}
-	errCredentialWithheld = &statusError{http.StatusBadGateway, Refused, "the integration's credential was rejected or replaced, and the proxy does not " +
-		"send it, because failed logins lock the account: follow the integration's status in Vault, or force a check if checks are paused"}
+	errCredentialWithheld = &statusError{http.StatusBadGateway, Refused, "the integration's credential was rejected or replaced, and the proxy " +
+		"does not send it, because failed logins lock the account. Follow the integration's status in Vault, or force a check if checks are paused"}
 	errNotRepeated = &statusError{http.StatusBadGateway, Refused, fmt.Sprintf("oracle rejected the integration's credential and did not "+
 		"process the request, and the proxy cannot repeat a body above %d MiB: send the request again", repeatLimit>>20)}
 	errNoHeaderMemory = &statusError{http.StatusServiceUnavailable, Failed, "the proxy has no memory left for headers of this size, " +

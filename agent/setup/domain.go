@@ -123,14 +123,14 @@ func (r *run) createDirectory(ctx context.Context) error {
 }
 
 // domainFlags follows the engine's refusal of a directory, which names the fields of a write.
-const domainFlags = "in setup, url is --domain, client_id is --client-id, ca_cert is --ca-cert, and retry_refused is --retry-refused; " +
-	"other fields need vault write"
+const domainFlags = "in setup, url is --domain, client_id is --client-id, ca_cert is --ca-cert, and retry_refused is --retry-refused. Other " +
+	"fields need vault write"
 
 // extendDirectory adds what allowed_usernames of the stored directory lacks. It never changes the directory's login.
 func (r *run) extendDirectory(ctx context.Context, stored estate.Directory) error {
 	r.sayf("%s exists and keeps its secret, state %s", stored.Name, stored.State)
 	if slices.Contains([]account.DirectoryState{account.DirectoryHeld, account.DirectoryRejected, account.DirectoryForbidden}, stored.State) {
-		return fmt.Errorf("the directory %s cannot look users up, and setup never changes a stored secret: for the repair, run `%s`",
+		return fmt.Errorf("the directory %s cannot look users up, and setup never changes a stored secret: for the fix, run `%s`",
 			stored.Name, r.commands().Read("directories/"+stored.Name))
 	}
 	if stored.Severity != account.SeverityOK {

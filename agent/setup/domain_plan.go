@@ -34,8 +34,8 @@ func findDirectory(mount estate.Mount, pod, domain, clientID string) (_ estate.D
 	for _, d := range domainsOf(mount.Directories, pod) {
 		switch {
 		case d.URL != domain:
-			conflict = fmt.Errorf("the pod %s has the directory %s for the identity domain %s, and setup overwrites nothing: correct --domain or --pod, "+
-				"or, if that directory has the wrong domain, run `%s`", oracle.Host(pod), d.Name, d.URL,
+			conflict = fmt.Errorf("the pod %s has the directory %s for the identity domain %s, and setup overwrites nothing. Correct --domain or "+
+				"--pod. If that directory has the wrong domain, run `%s`", oracle.Host(pod), d.Name, d.URL,
 				shell.Mount(mount.Path).Patch(path(d), "url="+shell.Pod(domain), "client_id=ID", "client_secret=@FILE", "replace_user=true"))
 		case clientID == "" || d.ClientID == clientID:
 			fitting = append(fitting, d)
@@ -83,8 +83,8 @@ func checkNotOtherPodsDomain(mounts []estate.Mount, pod, domain string) (err err
 			case d.ToAccount().BelongsToPod(pod):
 				return nil
 			case len(pods) > 0:
-				err = fmt.Errorf("--domain is the identity domain of %s, as %s/directories/%s shows, and a rotation would change that pod's passwords: "+
-					"give the domain of %s; only if both pods log in through one domain, use the vault commands in docs/directories.md",
+				err = fmt.Errorf("--domain is the identity domain of %s, as %s/directories/%s shows, and a rotation would change that pod's "+
+					"passwords. Give the domain of %s. Only if both pods log in through one domain, use the vault commands in docs/directories.md",
 					prose.And(pods), mount.Path, d.Name, oracle.Host(pod))
 			}
 		}

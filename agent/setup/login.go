@@ -53,8 +53,8 @@ func (r *run) createLogin(ctx context.Context) (err error) {
 
 	err = r.change("log in with the AppRole "+r.role(), "logs in with the AppRole "+r.role(), func() error {
 		if err := r.TryAgent(ctx, r.agentVault(), r.Mount); err != nil {
-			return fmt.Errorf("the agent cannot work with the AppRole %s (%w); if Vault had that role or its policy before, "+
-				"add what `%s policy --mount %s` prints", r.role(), err, shell.Quote(r.Program), shell.Quote(r.Mount))
+			return fmt.Errorf("the agent cannot work with the AppRole %s (%w). If Vault had that role or its policy before, add what `%s policy "+
+				"--mount %s` prints", r.role(), err, shell.Quote(r.Program), shell.Quote(r.Mount))
 		}
 		return nil
 	})
@@ -63,8 +63,9 @@ func (r *run) createLogin(ctx context.Context) (err error) {
 	}
 
 	if end := limits.endAfterTrial(); end != "" {
-		r.notef("The role limits the agent's secret ID, which %s. After that, the agent cannot log in, and watches nothing. For a new one, "+
-			"delete %s and run setup again. For one that lasts, first have secret_id_ttl and secret_id_num_uses of the role set to 0.",
+		r.notef("The role limits the agent's secret ID, which %s. After that, the agent cannot log in, and watches nothing. For a new secret ID, "+
+			"delete %s and run setup again. For a secret ID that lasts, first ask Vault's administrator to set the role's secret_id_ttl and "+
+			"secret_id_num_uses to 0.",
 			end, r.file(secretIDFile))
 	}
 	return nil
@@ -73,7 +74,7 @@ func (r *run) createLogin(ctx context.Context) (err error) {
 // checkSavedLogin returns the limits of the secret ID that an earlier run has saved. The rehearsal also tries it, unless that would use up
 // one of its logins.
 func (r *run) checkSavedLogin(ctx context.Context) (secretIDLimits, error) {
-	advice := "for a new one, delete role-id, secret-id and any vault-ca.pem in " + r.folder()
+	advice := "for a new secret ID, delete role-id, secret-id and any vault-ca.pem in " + r.folder()
 	limits := r.lookUpSecretID(ctx)
 	switch {
 	case limits.uses == 1:
@@ -101,7 +102,7 @@ func (r *run) issueLogin(ctx context.Context) (limits secretIDLimits, err error)
 		return err
 	})
 	if err == nil && r.kept != nil {
-		r.notef("A service has its own copy of the login, so give it the new one as root: deploy/systemd/install.sh %s", shell.Quote(r.ConfigFile))
+		r.notef("A service has its own copy of the login, so give the service the new login as root: deploy/systemd/install.sh %s", shell.Quote(r.ConfigFile))
 	}
 	return limits, err
 }

@@ -124,7 +124,7 @@ func (r *run) testMail(ctx context.Context) error {
 			r.sayf("and the flags for mail are not used")
 		}
 		if len(r.kept.Receivers) == 0 {
-			return fmt.Errorf("%s has no receiver, so nobody would hear of a lock: add one as docs/receivers.md says", r.ConfigFile)
+			return fmt.Errorf("%s has no receiver, so nobody would be notified of a lock: add one as docs/receivers.md says", r.ConfigFile)
 		}
 		r.notef("To test them, run `%s notify test --config %s`.", shell.Quote(r.Program), shell.Quote(r.ConfigFile))
 		return nil

@@ -156,7 +156,7 @@ func (r *run) relyOnRootNamespace(ctx context.Context, namespace string) error {
 	case err != nil:
 		return err
 	case catalog == nil:
-		r.notef("In the namespace %s, setup cannot see Vault's catalog. If that lacks the plugin, %s.", namespace, advice)
+		r.notef("In the namespace %s, setup cannot see Vault's catalog. If the catalog lacks the plugin, %s.", namespace, advice)
 	case !hasPlugin(catalog):
 		return fmt.Errorf("the plugin is not registered, and a token of the namespace %s cannot register it: %s", namespace, advice)
 	default:

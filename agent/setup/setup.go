@@ -135,7 +135,7 @@ func (r *run) sayWhatIsNext() {
 	}
 
 	if r.Person != nil && len(domainsOf(r.mount().Directories, r.Pod)) == 0 {
-		fmt.Fprintln(r.Out, "To hear of a lock within two minutes, and of its cause, run setup again with --domain URL --client-id ID.")
+		fmt.Fprintln(r.Out, "To be notified of a lock within two minutes, and of its cause, run setup again with --domain URL --client-id ID.")
 	}
 	fmt.Fprintf(r.Out, "Start watching: %s run --config %s\n", shell.Quote(r.Program), shell.Quote(r.ConfigFile))
 }

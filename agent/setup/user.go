@@ -220,11 +220,11 @@ func (r *run) keepUser(status estate.Status, twin *estate.Status) {
 	isStandby := status.Standby != nil && account.IDOf(status.Standby.Username, r.Pod) == account.IDOf(r.User, r.Pod)
 	switch {
 	case status.CannotLogIn() && !status.Watched(), isStandby && status.Standby.CannotLogIn():
-		r.unmet = errors.Join(r.unmet, fmt.Errorf("%s is stored but cannot log in, and setup never changes a stored password: for the repair, run `%s`",
+		r.unmet = errors.Join(r.unmet, fmt.Errorf("%s is stored but cannot log in, and setup never changes a stored password: for the fix, run `%s`",
 			status.Name, estate.AgentCommandLine("status", r.Mount, status.Name)))
 	case twin != nil:
-		r.unmet = errors.Join(r.unmet, fmt.Errorf("%s is also stored as %s, and %s: first move all applications to one integration whose login works, "+
-			"and then delete the other, with force=true if the engine has generated its password",
+		r.unmet = errors.Join(r.unmet, fmt.Errorf("%s is also stored as %s, and %s. First move all applications to one integration whose login "+
+			"works, and then delete the other, with force=true if the engine has generated its password",
 			r.User, pathOf(*twin), harmOfTwoMounts(status.Watched() || twin.Watched())))
 	}
 }
@@ -321,5 +321,5 @@ func (r *run) describeNewUser(ctx context.Context, name string) error {
 }
 
 // userFlags follows the engine's refusal of a user, which names the fields of a write.
-const userFlags = "in setup, server_url is --pod, ca_cert is --ca-cert, modules is --modules, and retry_refused is --retry-refused; " +
-	"other fields need vault write"
+const userFlags = "in setup, server_url is --pod, ca_cert is --ca-cert, modules is --modules, and retry_refused is --retry-refused. Other fields " +
+	"need vault write"

@@ -121,7 +121,7 @@ func vaultError(action string, err error) error {
 		return outage
 	}
 	if response, ok := errors.AsType[*api.ResponseError](err); ok {
-		return fmt.Errorf("the request to %s failed with Vault's answer %d (%s)", action, response.StatusCode, vaultauth.LongErrorResponseText(response))
+		return fmt.Errorf("the request to %s failed with Vault's response %d (%s)", action, response.StatusCode, vaultauth.LongErrorResponseText(response))
 	}
 	return fmt.Errorf("%s: %w", action, err)
 }

@@ -113,8 +113,8 @@ func (c *cliToken) runHelper(ctx context.Context) (secret.Value, error) {
 
 // noTokenFailure returns the failure for a request that Vault denied because it had no token.
 func (c *cliToken) noTokenFailure(cause error) *Failure {
-	text := "cannot log in: there is no token: set " + c.variable + ", run " + c.cliName + " login, or choose another vault.auth.method; " +
-		"a Vault Agent or Vault Proxy at this address adds its own with use_auto_auth_token in its api_proxy"
+	text := "cannot log in: there is no token. Set " + c.variable + ", run " + c.cliName + " login, or choose another vault.auth.method. A Vault " +
+		"Agent or Vault Proxy at this address can add its own token, with use_auto_auth_token in its api_proxy"
 	if c.helper != "" {
 		text = "cannot log in: the token helper " + c.helper + " has no token: run " + c.cliName + " login, or set " + c.variable
 	}

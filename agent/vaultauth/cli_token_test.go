@@ -117,11 +117,11 @@ func TestTokenAddedByVaultAgentIsNotRenewed(t *testing.T) {
 
 func TestMissingTokenIsExplained(t *testing.T) {
 	testMissingTokens(t, map[string]missingToken{
-		"none at all": {func(t *testing.T) { setHome(t, "") }, []string{"there is no token: set VAULT_TOKEN, run vault login", "use_auto_auth_token"}},
+		"none at all": {func(t *testing.T) { setHome(t, "") }, []string{"there is no token. Set VAULT_TOKEN, run vault login", "use_auto_auth_token"}},
 		"no home directory": {func(t *testing.T) {
 			setHome(t, "")
 			t.Setenv("HOME", "")
-		}, []string{"there is no token: set VAULT_TOKEN"}},
+		}, []string{"there is no token. Set VAULT_TOKEN"}},
 		"an invalid configuration file": {
 			func(t *testing.T) {
 				setHome(t, "")

@@ -59,8 +59,8 @@ const (
 	statusPerformanceStandby = 473
 )
 
-const quotaAdvice = "a rate limit quota of Vault refused the request for longer than the agent could wait: run a command again, or with a " +
-	"longer --timeout; for the daemon, increase the quota, or the agent's interval"
+const quotaAdvice = "a rate limit quota of Vault refused the request for longer than the agent could wait. Run the command again, if necessary " +
+	"with a longer --timeout. For the daemon, increase the quota or the agent's interval"
 
 // AsOutage returns a Failure if err shows that Vault or a plugin is unavailable. Otherwise it returns nil.
 func AsOutage(err error) *Failure {
@@ -99,8 +99,8 @@ func messageOfStatus(err error, status int) (message string, ok bool) {
 }
 
 // AuditAdvice explains an error for which MayBeAuditFailure is true.
-const AuditAdvice = "usually no audit device could record the request or the response, because it is full, unavailable, or writes to syslog, " +
-	"which rejects large entries: check Vault's log, and add an audit device of type file"
+const AuditAdvice = "usually no audit device could record the request or the response (a device may be full or unavailable, or may write to " +
+	"syslog, which rejects large entries): check Vault's log, and add an audit device of type file"
 
 // failureFromStatus500 returns a Failure if Vault answered a login or a token renewal with 500, and nil otherwise. That status says nothing about
 // the credentials or the token.

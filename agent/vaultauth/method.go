@@ -49,8 +49,9 @@ func newMethod(auth config.Auth, openBao bool) (method, error) {
 			files:         nonEmpty(auth.RoleIDFile, auth.SecretIDFile),
 			refusedAdvice: "check role_id, and check whether the secret ID in " + auth.SecretIDFile + " has expired or was used too often",
 			lockableRole:  mount + "\n" + auth.RoleID + "\n" + auth.RoleIDFile,
-			lockedAdvice: "after five failed logins Vault locks this role for 15 minutes (user lockout): find the client that uses an outdated secret ID " +
-				"(vault read sys/locked-users), or check that AppRole is mounted at auth/" + mount + "; then run the command again if it has ended",
+			lockedAdvice: "after five failed logins Vault locks this role for 15 minutes (user lockout). Find the client that uses an outdated " +
+				"secret ID (vault read sys/locked-users), or check that AppRole is mounted at auth/" + mount + ". Then run the command again if " +
+				"it has ended",
 		}, nil
 	case config.MethodKubernetes:
 		return method{

@@ -197,7 +197,7 @@ func TestMissingTokenFileIsNamedOnlyIfConfigured(t *testing.T) {
 
 	synctest.Test(t, func(t *testing.T) {
 		session, _ := newSession(t, newFakeVault(), config.Auth{Method: config.MethodToken})
-		if err := session.Login(t.Context()); err == nil || !strings.Contains(err.Error(), "there is no token: set VAULT_TOKEN") {
+		if err := session.Login(t.Context()); err == nil || !strings.Contains(err.Error(), "there is no token. Set VAULT_TOKEN") {
 			t.Errorf("it says %v", err)
 		}
 	})
