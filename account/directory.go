@@ -80,7 +80,7 @@ func (d Directory) CheckUserAllowed(username, serverURL string) error {
 
 	switch {
 	case d.Kind == oracle.FusionDirectory && oracle.Host(serverURL) != oracle.Host(d.URL):
-		return fmt.Errorf("%w, because a fusion directory serves only its own: give this pod another directory", ErrHostNotServed)
+		return fmt.Errorf("%w, because a fusion directory serves only its own host: give this pod another directory", ErrHostNotServed)
 	case d.Kind == oracle.FusionDirectory, d.Kind == oracle.IdentityDomain && servesHost(d.AllowedServerHosts, serverURL):
 		return nil
 	}
@@ -123,7 +123,7 @@ func (d Directory) CheckAddressAllowed(serverURL string) error {
 	if len(d.BoundPodURLs) == 0 || listsExactAddress(d.BoundPodURLs, serverURL) || listsExactAddress(d.AllowedServerHosts, serverURL) {
 		return nil
 	}
-	return fmt.Errorf("%w: if %s is one of them, exactly that must be in allowed_server_hosts of the directory %s, so %s",
+	return fmt.Errorf("%w: if %s is one of them, this exact host must be in allowed_server_hosts of the directory %s. %s",
 		ErrNotOwnPod, oracle.Host(serverURL), d.Name, askForWholeList)
 }
 
@@ -146,12 +146,12 @@ type DirectoryState string
 
 // The states of a directory.
 const (
-	DirectoryOK          DirectoryState = "ok"          // it logs in and can look users up
-	DirectoryHeld        DirectoryState = "held"        // its login failed, and the lockout guard holds its logins
-	DirectoryRejected    DirectoryState = "rejected"    // its login failed
-	DirectoryForbidden   DirectoryState = "forbidden"   // it is not allowed to look users up or set their passwords
-	DirectoryUnreachable DirectoryState = "unreachable" // it gave no usable response
-	DirectoryUnchecked   DirectoryState = "unchecked"   // its login has not been verified since a change or an outage
+	DirectoryOK          DirectoryState = "ok"          // the directory logs in and can look up users
+	DirectoryHeld        DirectoryState = "held"        // the directory's login failed, and the lockout guard has stopped its logins
+	DirectoryRejected    DirectoryState = "rejected"    // Oracle rejected the directory's login
+	DirectoryForbidden   DirectoryState = "forbidden"   // the directory is not allowed to look up users or set their passwords
+	DirectoryUnreachable DirectoryState = "unreachable" // the directory gave no usable response
+	DirectoryUnchecked   DirectoryState = "unchecked"   // the directory's login has not been verified since a change or an outage
 )
 
 // DirectoryHealth summarizes a directory's recent responses.

@@ -9,22 +9,22 @@ type DirectoryReason string
 
 // The reasons of a directory, in order of precedence.
 const (
-	// it is unclear which of its own passwords is valid after a rotation, and a person has to decide
+	// it is unclear which of the directory's passwords is valid after a rotation, and a person has to decide
 	DirectoryReasonUnresolved DirectoryReason = "rotation_unresolved"
 
-	DirectoryReasonHeld           DirectoryReason = "logins_held"           // its logins wait after a failure, or for a rotation of its own password
-	DirectoryReasonRejected       DirectoryReason = "login_refused"         // Oracle rejects its login
-	DirectoryReasonForbidden      DirectoryReason = "rights_missing"        // it is not allowed to look users up or set their passwords
-	DirectoryReasonUnreachable    DirectoryReason = "directory_unreachable" // it gave no usable response
-	DirectoryReasonRotationFailed DirectoryReason = "rotation_failed"       // the last rotation of its own password failed, and the old one still works
+	DirectoryReasonHeld           DirectoryReason = "logins_held"           // the directory's logins wait after a failure, or for a rotation
+	DirectoryReasonRejected       DirectoryReason = "login_refused"         // Oracle rejects the directory's login
+	DirectoryReasonForbidden      DirectoryReason = "rights_missing"        // the directory is not allowed to look up users or set their passwords
+	DirectoryReasonUnreachable    DirectoryReason = "directory_unreachable" // the directory gave no usable response
+	DirectoryReasonRotationFailed DirectoryReason = "rotation_failed"       // the directory's last rotation failed, and its old password works
 
-	// its own password is near or past its expiry date, and no scheduled rotation prevents that
+	// the directory's password expires soon or has expired, and no scheduled rotation replaces it in time
 	DirectoryReasonExpiring DirectoryReason = "password_expiring"
 
-	DirectoryReasonSecretOld     DirectoryReason = "client_secret_old" // its client secret is near or past client_secret_max_age
-	DirectoryReasonExpiryUnknown DirectoryReason = "expiry_unknown"    // its own password was stored without its date, and may expire any day
-	DirectoryReasonNeverChecked  DirectoryReason = "never_checked"     // its login has not been verified since a change or an outage
-	DirectoryReasonLoggedIn      DirectoryReason = "logged_in"         // it logs in and can look users up
+	DirectoryReasonSecretOld     DirectoryReason = "client_secret_old" // the directory's client secret is near or past client_secret_max_age
+	DirectoryReasonExpiryUnknown DirectoryReason = "expiry_unknown"    // the directory's password has no date, and may expire any day
+	DirectoryReasonNeverChecked  DirectoryReason = "never_checked"     // the directory's login has not been verified since a change or an outage
+	DirectoryReasonLoggedIn      DirectoryReason = "logged_in"         // the directory logs in and can look up users
 )
 
 // DirectoryReasons lists every reason of a directory.

@@ -20,9 +20,9 @@ const (
 	StateUnreachable State = "unreachable" // Oracle gave no usable response, so the password could not be verified
 	StateLimited     State = "limited"     // the login works, but a selected module is forbidden, missing or returns an error
 	StateExpiring    State = "expiring"    // the password is near or past its expiry, or the signer's certificate expires soon
-	StateOK          State = "ok"          // the login works, and every selected module responds; or a watched user shows no problem
-	StateUnchecked   State = "unchecked"   // this password is not verified, a watched user cannot be seen, or storage fails
-	StatePaused      State = "paused"      // an operator paused the checks until a date; critical states are still shown, except an unreachable pod
+	StateOK          State = "ok"          // the login works and every selected module responds, or a watched user has no problem
+	StateUnchecked   State = "unchecked"   // no login has verified the password, the engine cannot look up a watched user, or Vault's storage fails
+	StatePaused      State = "paused"      // an operator has paused the scheduled checks and rotations until a date
 )
 
 // States lists every state.
@@ -43,8 +43,8 @@ type StateConfidence string
 
 // The confidences.
 const (
-	Confirmed    StateConfidence = "confirmed" // the engine observed it, at Oracle or in Vault
-	Inferred     StateConfidence = "inferred"  // it follows from the password's age and history
+	Confirmed    StateConfidence = "confirmed" // the engine observed the state, at Oracle or in Vault
+	Inferred     StateConfidence = "inferred"  // the state follows from the password's age and history
 	NoConfidence StateConfidence = "none"      // nothing is known
 )
 

@@ -5,8 +5,8 @@ type Severity string
 
 // The severities.
 const (
-	SeverityCritical Severity = "critical" // applications cannot log in, or soon cannot: act now
-	SeverityWarning  Severity = "warning"  // look at it today
+	SeverityCritical Severity = "critical" // act now, because applications cannot log in, or will soon be unable to
+	SeverityWarning  Severity = "warning"  // look into the problem today
 	SeverityUnknown  Severity = "unknown"  // nothing was verified
 	SeverityOK       Severity = "ok"       // nothing to do
 )

@@ -13,7 +13,7 @@ type SignerState string
 
 // The states of a signer.
 const (
-	SignerUnproven    SignerState = "unproven"    // the identity domain has accepted none of its keys yet, or was not queried since a change
+	SignerUnproven    SignerState = "unproven"    // the identity domain has accepted no key of the signer yet, or has not been asked since a change
 	SignerOK          SignerState = "ok"          // the identity domain issues tokens
 	SignerRefused     SignerState = "refused"     // the identity domain refused the key or the application
 	SignerUnreachable SignerState = "unreachable" // the identity domain gave no usable response

@@ -12,15 +12,15 @@ type SignerReason string
 
 // The reasons of a signer, in order of precedence.
 const (
-	SignerReasonDisabled           SignerReason = "signer_disabled"     // an administrator disabled it
-	SignerReasonCertificateExpired SignerReason = "certificate_expired" // its certificate has expired
+	SignerReasonDisabled           SignerReason = "signer_disabled"     // an administrator disabled the signer
+	SignerReasonCertificateExpired SignerReason = "certificate_expired" // the signer's certificate has expired
 	SignerReasonRefused            SignerReason = "signer_refused"      // the identity domain refused the key or the application
 	SignerReasonUnreachable        SignerReason = "domain_unreachable"  // the identity domain gave no usable response
 
-	// the identity domain has accepted none of its keys yet, or was not queried since a change
+	// the identity domain has accepted no key of the signer yet, or has not been asked since a change
 	SignerReasonUnproven SignerReason = "signer_unproven"
 
-	// its certificate expires soon, and the identity domain does not trust the next one yet
+	// the signer's certificate expires soon, and the identity domain does not trust the next certificate yet
 	SignerReasonCertificateExpiring SignerReason = "certificate_expiring"
 
 	SignerReasonTokenIssued SignerReason = "token_issued" // the identity domain issues tokens

@@ -19,13 +19,14 @@ func ttlAndPeriodSchema() map[string]*framework.FieldSchema {
 	return map[string]*framework.FieldSchema{
 		"rotation_period": {
 			Type:        framework.TypeInt64,
-			Description: "Seconds between scheduled rotations or, without a schedule, the maximum age of a password.",
+			Description: "Seconds between scheduled rotations. Without a schedule, this is the maximum age of a password.",
 		},
 		"ttl": {
 			Type: framework.TypeInt64,
-			Description: "Seconds until the application should read again: the time to the next scheduled rotation, at most 3600. " +
-				"For a single account it is 1 for up to two minutes while a rotation is due or running. For a pair it is at least 60. " +
-				"Without a schedule it is 60, because somebody may change the password at any time. No other field changes with time.",
+			Description: "Seconds until the application should read the credential again. This is the time to the next scheduled rotation, but " +
+				"at most 3600. For a single account, the value is 1 for up to two minutes while a rotation is due or running. For a pair, it is " +
+				"at least 60. Without a schedule it is 60, because somebody may change the password at any time. This is the only field that " +
+				"changes as time passes.",
 		},
 	}
 }
@@ -44,7 +45,8 @@ func (b *backend) awaitRotationOutcome(ctx context.Context, name string, entry s
 	for err == nil && entry.PasswordUnknown() {
 		if !clock.Now().Before(end) || !clock.Sleep(ctx, outcomePoll) {
 			return entry, usererror.New(usererror.TryAgain,
-				"it is not known yet whether Oracle has set a rotation's new password: read again in a minute, and do not send the old password meanwhile")
+				"it is not known yet whether Oracle has set the new password of a rotation. Read again in a minute, and do not send the old "+
+					"password meanwhile")
 		}
 		entry, err = b.enabledEntry(ctx, name)
 	}

@@ -22,7 +22,7 @@ func TestRefusedWriteIncludesDirectoryDiagnosis(t *testing.T) {
 		says    string
 		logins  int
 	}{
-		"locked":   {func(p *oraclesim.Pod) error { return p.Lock(mounttest.User) }, "no login was sent: the directory shows that the account is locked", 0},
+		"locked":   {func(p *oraclesim.Pod) error { return p.Lock(mounttest.User) }, "sent, because the directory shows that the account is locked", 0},
 		"disabled": {func(p *oraclesim.Pod) error { return p.Disable(mounttest.User) }, "The directory shows that the account is not active", 1},
 		"must change": {
 			func(p *oraclesim.Pod) error { return p.SetMustChange(mounttest.User, true) },

@@ -35,22 +35,22 @@ func undatedSecretWarnings(cache *store.Cache, name string, entry store.Director
 	if entry.SecretAge.Source != store.SetAssumed || cache.DirectoryPolicy(entry).ClientSecretMaxAge == 0 {
 		return nil
 	}
-	return []string{"the client secret's age is counted from when it was stored, because no date was given, and the audit needs that date: " +
-		"run `vault patch MOUNT/directories/" + name + " client_secret_set_time=YYYY-MM-DD` with the day on which it was generated"}
+	return []string{"the client secret's age is counted from when it was stored, because no date was given. The audit needs the day on which the " +
+		"secret was generated, so run `vault patch MOUNT/directories/" + name + " client_secret_set_time=YYYY-MM-DD`"}
 }
 
 // directoryUnservedWarnings returns warnings about integrations that use the named directory although, after a write, its allowed_* fields
 // exclude them or its new address keeps it from setting their passwords.
 func directoryUnservedWarnings(cache *store.Cache, name string, result rotation.DirectoryWriteResult) (warnings []string) {
 	if barred := cache.EntriesDeniedByDirectory(name); len(barred) > 0 {
-		warnings = append(warnings, "this directory no longer serves "+usererror.SomeOf(barred)+", which use it, "+
-			"because it does not allow their users or hosts, or their names")
+		warnings = append(warnings, "this directory no longer serves "+usererror.SomeOf(barred)+". These integrations still use the "+
+			"directory, but it does not allow their users, hosts or names")
 	}
 
 	if integrations, addresses := cache.ForeignPodsOfDirectory(name); result.DomainHostChanged && len(integrations) > 0 {
 		listed := shell.Quote(strings.Join(slices.Concat(result.Entry.AllowedServerHosts, addresses), ","))
 		warnings = append(warnings, "the directory has another address, so it sets passwords only for pods that are listed exactly, and not for "+
-			usererror.SomeOf(integrations)+": only if their users at "+usererror.SomeOf(addresses)+" log in through the new domain, run `"+
+			usererror.SomeOf(integrations)+". Only if their users at "+usererror.SomeOf(addresses)+" log in through the new domain, run `"+
 			shell.AnyMount.Patch("directories/"+name, "allowed_server_hosts="+listed)+"`")
 	}
 	return warnings

@@ -29,7 +29,7 @@ table of the vault command adds a unit, and only to fields whose names end in pe
 
 // durationsSummaryField describes the field that withDurationsSummary adds.
 func durationsSummaryField() *framework.FieldSchema {
-	return textField("Read only: the durations in this response with their units, for people. The fields themselves are in seconds.")
+	return textField("Read only: the durations of this response with their units, for people to read. The duration fields themselves are in seconds.")
 }
 
 // withDurationsSummary adds the field durations to data, which repeats each duration with its unit for people to read. The duration fields

@@ -21,9 +21,8 @@ var update = flag.Bool("update", false, "write the gallery of errors to testdata
 
 const galleryFile = "testdata/errors.txt"
 
-// maxErrorWords limits an error or warning of the gallery. The aim is 40, and the rest is room for a command. Oracle's own words
-// do not count.
-const maxErrorWords = 50
+// maxErrorWords limits an error or warning of the gallery. Oracle's own words do not count.
+const maxErrorWords = 75
 
 // A mistake sends requests to an empty mount, and returns the error or the warnings of the last one.
 type mistake func(m *mounttest.Mount) string

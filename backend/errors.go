@@ -43,7 +43,7 @@ func errorResponse(mount shell.Mount, err error) (*logical.Response, error) {
 		return nil, logical.CodedError(http.StatusBadGateway, mount.Fill(err.Error()))
 	case errors.Is(err, context.DeadlineExceeded):
 		return nil, logical.CodedError(http.StatusServiceUnavailable,
-			"the engine could not finish in time: read the path to see what was stored, then try again")
+			"the engine could not finish in time. Read the path to see what was stored, then try again")
 	case strings.Contains(err.Error(), logical.ErrReadOnly.Error()):
 		// Returning ErrReadOnly makes Vault forward the request to the active node. The case compares texts, because a storage error loses
 		// its type over gRPC.
@@ -63,8 +63,8 @@ func checkEnabled(ref store.Reference, disabled bool) error {
 	if !disabled {
 		return nil
 	}
-	return usererror.New(usererror.Disabled, "%s %q is disabled: wait, or ask its owner why; "+
-		"do not set disabled=false yourself, because a repair may be under way", ref.Noun(), ref.Name)
+	return usererror.New(usererror.Disabled, "%s %q is disabled: wait, or ask its owner why. Do not set disabled=false yourself, because "+
+		"somebody may be fixing the account", ref.Noun(), ref.Name)
 }
 
 // notRotatedError returns an error if the rotation certainly left the password unchanged. An error, unlike a warning, stops the caller's script.
@@ -77,24 +77,33 @@ func notRotatedError(owner account.PasswordOwner, s account.Snapshot, outcome ro
 		return fmt.Errorf("nothing was rotated: %w", outcome.Err)
 	}
 
-	words := wording.WithDetail(wording.RotationFailureText(s, outcome.Failure, clock.Now()), outcome.Detail)
+	words := failureWithDetail(wording.RotationFailureText(s, outcome.Failure, clock.Now()), outcome)
 	if outcome.Denial != lockout.Allowed {
-		words += "; no login was sent: " + wording.DenialText(lockout.Decision{Denial: outcome.Denial, Until: outcome.RetryAt})
+		words += ". No login was sent, because " + wording.DenialText(lockout.Decision{Denial: outcome.Denial, Until: outcome.RetryAt})
 	}
 
 	words += wording.RotationFailureAdvice(owner, outcome.Failure, s.Integration.Directory)
 	return &usererror.Error{
 		Code:      usererror.RotationFailed,
-		Text:      "nothing was rotated: " + words,
+		Text:      "nothing was rotated, because " + words,
 		Throttled: outcome.Throttled,
 		Failure:   string(outcome.Failure),
 		Denial:    string(outcome.Denial),
 	}
 }
 
+// failureWithDetail joins the general text of a rotation's failure and the outcome's detail. If a directory may not serve the user, the
+// detail stands alone, because it has the exact cause and the same next step as the general text.
+func failureWithDetail(general string, outcome rotation.Outcome) string {
+	if outcome.Failure == account.DirectoryForbids && outcome.Detail != "" {
+		return outcome.Detail
+	}
+	return wording.WithDetail(general, outcome.Detail)
+}
+
 // errWatched returns the error of each path that serves or changes a login, for a watched user. It avoids the words by which package client
 // recognizes that another path has the credential.
 func errWatched(name string) error {
-	return usererror.New(usererror.NoPassword, "this user is only watched, so Vault holds no login to serve or change: "+
-		"ask whoever has the password, or store it with `vault patch MOUNT/integrations/%s password=@FILE`", name)
+	return usererror.New(usererror.NoPassword, "this user is only watched, so Vault holds no login to serve or change. Ask whoever has the "+
+		"password, or store the password with `vault patch MOUNT/integrations/%s password=@FILE`", name)
 }

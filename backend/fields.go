@@ -78,8 +78,8 @@ func checkNotGarbled(name string, raw any) error {
 	if name == "ca_cert" {
 		advice += ", or convert a binary file with openssl x509 -inform der"
 	}
-	return usererror.BadRequest("%s has a replacement character (U+FFFD) or a zero byte, so it was not UTF-8: %s, and send it again; "+
-		"no login was sent", name, advice)
+	return usererror.BadRequest("%s has a replacement character (U+FFFD) or a zero byte, so it was not UTF-8, and no login was sent: %s, and "+
+		"send the value again", name, advice)
 }
 
 func sameValue(a, b any) bool { return fmt.Sprint(a) == fmt.Sprint(b) }

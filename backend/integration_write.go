@@ -62,7 +62,7 @@ func (b *backend) integrationWrite(ctx context.Context, req request) (*logical.R
 func (b *backend) checkRepeatedSecret(ctx context.Context, req request) (noResult string) {
 	began := clock.Now()
 	s, _ := b.cache.Snapshot(req.name)
-	unverified := ", so this write verified nothing: for the state, run `vault read MOUNT/status/" + req.name + "`"
+	unverified := ", so this write verified nothing. To see the state, run `vault read MOUNT/status/" + req.name + "`"
 	switch {
 	case s.Integration.Disabled, began.Before(s.Integration.PausedUntil):
 		return "the integration is paused or disabled" + unverified
@@ -130,8 +130,8 @@ func (w writtenIntegration) warnings() []string {
 		warnings = append(warnings, err.Error())
 	}
 	if status, _ := s.Ledger.FreshStatus(); status.Found == oracle.No && w.result.LoginPlan.LookUpInNewDirectory {
-		warnings = append(warnings, "the directory "+s.Integration.Directory+" does not know the user of "+p.Name+
-			", so it probably belongs to another pod: check its url before anybody rotates a password")
+		warnings = append(warnings, "the directory "+s.Integration.Directory+" does not know the user of "+p.Name+", so it probably "+
+			"belongs to another pod. Check the directory's url before anybody rotates a password")
 	}
 
 	for _, warning := range append(
@@ -169,8 +169,8 @@ func (w writtenIntegration) ageWarnings() []string {
 		warnings = append(warnings, accountDateWarnings(change.StandbyDateRemark, *w.snapshot.Standby)...)
 	}
 	if change.SecretDateRemark == account.AgeAssumed && w.snapshot.Policy.ClientSecretMaxAge > 0 {
-		warnings = append(warnings, "the client secret's age is counted from now, because no date was given, and the audit needs that date: "+
-			"run `vault patch MOUNT/integrations/"+w.patch.Name+" client_secret_set_time=YYYY-MM-DD` with the day on which it was generated")
+		warnings = append(warnings, "the client secret's age is counted from now, because no date was given. The audit needs the day on which "+
+			"the secret was generated, so run `vault patch MOUNT/integrations/"+w.patch.Name+" client_secret_set_time=YYYY-MM-DD`")
 	}
 	expiries := expiriesOf(slices.Values(w.before.Accounts()))
 	warnings = append(warnings, postponedExpiryWarnings(expiries, slices.Values(w.snapshot.Accounts()))...)

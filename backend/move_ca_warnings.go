@@ -28,8 +28,8 @@ func certAuthorityWarnings(cache *store.Cache, move store.MoveApproval) (warning
 		if ref.Kind == store.KindDirectory {
 			fields = append(fields, "client_secret=@SECRET_FILE")
 		}
-		warnings = append(warnings, fmt.Sprintf("the %s %s keeps its old CA, because a move changes no identity domain: "+
-			"if the domain has the new one too, ask an administrator to run `%s`", ref.Noun(), ref.Name, shell.AnyMount.Patch(ref.Path(), fields...)))
+		warnings = append(warnings, fmt.Sprintf("the %s %s keeps its old CA, because a move changes no identity domain. If the domain also uses "+
+			"the new CA, ask an administrator to run `%s`", ref.Noun(), ref.Name, shell.AnyMount.Patch(ref.Path(), fields...)))
 	}
 
 	return warnings

@@ -92,8 +92,9 @@ func durationField(description string) *framework.FieldSchema {
 
 func allowedIntegrationsField() *framework.FieldSchema {
 	return &framework.FieldSchema{
-		Type:        framework.TypeCommaStringSlice,
-		Description: "Names of the only integrations that may use it. * matches any characters, and case matters. Empty for all (default).",
+		Type: framework.TypeCommaStringSlice,
+		Description: "Names of the only integrations that may use this entry. * matches any characters, and letter case matters. An empty list " +
+			"allows all integrations (default).",
 	}
 }
 
@@ -152,24 +153,24 @@ func dryRunField() *framework.FieldSchema {
 
 func retryRefusedField() *framework.FieldSchema {
 	return &framework.FieldSchema{
-		Type: framework.TypeBool,
-		Description: "Try a password although Oracle rejected it before (default false). " +
-			"The login counts against operator_login_budget. Not stored.",
+		Type:        framework.TypeBool,
+		Description: "Try a password even though Oracle rejected it before (default false). The login counts against operator_login_budget. Not stored.",
 	}
 }
 
 func formerUsernamesField() *framework.FieldSchema {
 	return &framework.FieldSchema{
-		Type:        framework.TypeCommaStringSlice,
-		Description: "Read only: users that have left the integration, such as a former standby. Their old passwords or client secrets may still work.",
+		Type: framework.TypeCommaStringSlice,
+		Description: "Read only: users that the integration no longer has, such as a former standby account. Their old passwords or client " +
+			"secrets may still work.",
 	}
 }
 
 func invalidationResultsSchema() *framework.FieldSchema {
 	return &framework.FieldSchema{
 		Type: framework.TypeSlice,
-		Description: "For each user of an invalidation: username, message, complete, and result, which is " +
-			"invalidated, already_invalidated, would_invalidate, unverified, failed or skipped. A row about a client secret has is_client_secret.",
+		Description: "One row for each user whose password is to be invalidated, with username, message, complete and result. The result is " +
+			"invalidated, already_invalidated, would_invalidate, unverified, failed or skipped. A row about a client secret also has is_client_secret.",
 	}
 }
 
@@ -201,8 +202,8 @@ func directoryPath(verb string, fields map[string]*framework.FieldSchema, do ope
 
 // These constants describe the response fields message, action and warnings in schemas.
 const (
-	messageHelp = "The effect on applications, the cause and the next step, in about 45 words."
-	actionHelp  = "The safest repair, as a command: change-password of the agent, or a vault command for bash or zsh. " +
-		"The message says when to run it. Absent if no command helps."
+	messageHelp = "A short text for people that gives the effect on applications, the cause and the next step."
+	actionHelp  = "The command for the safest fix. It is either the agent's change-password, or a vault command for bash or zsh. The message " +
+		"says when to run the command. Absent if no command helps."
 	warningsHelp = "Advice that did not fit into message, and other commands that may help."
 )

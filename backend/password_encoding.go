@@ -25,8 +25,8 @@ func nonASCIILoginWarning(f fields) string {
 	if len(odd) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%s: the engine sends characters such as umlauts as UTF-8, but Basic authentication does not specify an encoding: "+
-		"a server that expects another one rejects the login as if the password were wrong, so use only ASCII characters", strings.Join(odd, " and "))
+	return fmt.Sprintf("%s: use only ASCII characters. The engine sends characters such as umlauts as UTF-8, but Basic authentication does not "+
+		"specify an encoding. A server that expects another encoding rejects the login as if the password were wrong", strings.Join(odd, " and "))
 }
 
 func withNonASCIIWarning(answer *logical.Response, f fields) *logical.Response {

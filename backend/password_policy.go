@@ -30,8 +30,8 @@ func (b *backend) tryPasswordPolicy(ctx context.Context, f fields) (warnings []s
 		case ctx.Err() != nil:
 			return nil, fmt.Errorf("draw a password from a Vault password policy: %w", context.Cause(ctx))
 		case err != nil:
-			return nil, usererror.New(usererror.BadPasswordPolicy, "password_policy: the Vault password policy of this name generated no password: "+
-				"correct the name, or create a working policy under sys/policies/password/ first")
+			return nil, usererror.New(usererror.BadPasswordPolicy, "password_policy: the Vault password policy of this name generated no "+
+				"password. Correct the name, or create a working policy under sys/policies/password/ first")
 		}
 
 		lastFault = passwordgen.Check(secret.New(password), passwordgen.Rules{})
@@ -44,6 +44,6 @@ func (b *backend) tryPasswordPolicy(ctx context.Context, f fields) (warnings []s
 		return nil, usererror.New(usererror.BadPasswordPolicy,
 			"password_policy: rotations cannot use the passwords of this Vault password policy: %v", lastFault)
 	}
-	return []string{"password_policy: this Vault password policy generates passwords without a digit, which Fusion rejects unless its complexity is custom: " +
-		`add rule "charset" { charset = "0123456789" min-chars = 1 } to it`}, nil
+	return []string{"password_policy: this Vault password policy generates passwords without a digit, which Fusion rejects unless its complexity " +
+		"is custom. Add rule \"charset\" { charset = \"0123456789\" min-chars = 1 } to that policy"}, nil
 }

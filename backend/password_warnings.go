@@ -25,12 +25,12 @@ func accountDateWarnings(remark account.DateRemark, s account.Snapshot) []string
 	case remark == account.AgeRecalled:
 		return []string{reusedPasswordAgeWarning(s)}
 	case s.Integration.Rotation.IsStandbyAccount:
-		return []string{"the age of the standby's password is counted from now, and the audit calls it unknown: " +
-			"if it is older, it can expire before a rotation replaces it, so set a new one in Fusion and store that"}
+		return []string{"the age of the standby's password is counted from now, and the audit reports that age as unknown. If the password is " +
+			"older, it can expire before a rotation replaces it. In that case, set a new password in Fusion and store it"}
 	}
 
-	return []string{"the password's age is counted from now, because no date was given, and the audit needs that date even if it is today: " +
-		"run `vault patch MOUNT/" + entry + " password_set_time=YYYY-MM-DD` with the day on which it was set"}
+	return []string{"the password's age is counted from now, because no date was given. The audit needs the day on which the password was set, " +
+		"even if that is today, so run `vault patch MOUNT/" + entry + " password_set_time=YYYY-MM-DD`"}
 }
 
 // reusedPasswordAgeWarning returns the warning that Vault has held a password before, so that the password keeps its earlier date. The warning
@@ -42,7 +42,7 @@ func reusedPasswordAgeWarning(s account.Snapshot) string {
 	if i.Rotation.IsStandbyAccount {
 		return warning
 	}
-	return warning + ": if it was set on another day, run `vault patch MOUNT/integrations/" + i.Name + " password_set_time=YYYY-MM-DD`"
+	return warning + ". If the password was set on another day, run `vault patch MOUNT/integrations/" + i.Name + " password_set_time=YYYY-MM-DD`"
 }
 
 // firstReminder is how long before an expiry the agent first asks for a new password.
@@ -55,22 +55,22 @@ func samePasswordWarnings(s account.Snapshot, now time.Time) []string {
 	if _, byDirectory := s.PasswordSet(); byDirectory || expiry.IsZero() || now.Before(clock.Earlier(s.ExpiryWarnFrom(), expiry.Add(-firstReminder))) {
 		return nil
 	}
-	return []string{"this is the stored password, so it keeps its expiry date: if it was set again in Fusion, " +
-		"run `vault patch MOUNT/integrations/" + s.Integration.Name + " password_set_time=YYYY-MM-DD`"}
+	return []string{"this is the stored password, so it keeps its expiry date. If the password was set again in Fusion, run `vault patch " +
+		"MOUNT/integrations/" + s.Integration.Name + " password_set_time=YYYY-MM-DD`"}
 }
 
 // ownCopyAdvice returns the advice that ends the warning about an immediate rotation of the named integration: applications with their own
 // copy of the password must get the new one.
 func ownCopyAdvice(name string) string {
-	return fmt.Sprintf(", so applications with their own copy must get the new one with `vault read MOUNT/creds/%s`: "+
-		"to stop scheduled rotations, run `vault patch MOUNT/integrations/%[1]s auto_rotate=false`", name)
+	return fmt.Sprintf(", so applications with their own copy must get the new password with `vault read MOUNT/creds/%s`. To stop scheduled "+
+		"rotations, run `vault patch MOUNT/integrations/%[1]s auto_rotate=false`", name)
 }
 
 // singleAccountRotationWarning returns the warning for a write that gives the named single accounts a rotation schedule.
 func singleAccountRotationWarning(names ...string) string {
-	return "each scheduled rotation of " + usererror.SomeOf(names) + " ends the password that applications are using, and several workers " +
-		"can lock the account before they read the new one: to prevent that, use a pair of accounts (standby_username), " +
-		"tokens (signer), or the agent's proxy"
+	return "each scheduled rotation of " + usererror.SomeOf(names) + " replaces the password that applications are using, and several workers " +
+		"can lock the account before they read the new password. To prevent that, use a pair of accounts (standby_username), tokens (signer), or " +
+		"the agent's proxy"
 }
 
 // passwordStillReadWarnings returns a warning that names the recent readers of a password, if there are any.
@@ -84,6 +84,6 @@ func passwordStillReadWarnings(name string, readers []string) []string {
 
 // regenerateAdvice says how to replace the client secret of the named integration.
 func regenerateAdvice(name string) string {
-	return "the engine does not regenerate a client secret, because that stops every copy at once: " +
-		"regenerate it in the identity domain, and run `vault patch MOUNT/integrations/" + name + " client_secret=@FILE`"
+	return "the engine does not regenerate a client secret, because that stops every copy at once. Regenerate the secret in the identity domain, " +
+		"and run `vault patch MOUNT/integrations/" + name + " client_secret=@FILE`"
 }

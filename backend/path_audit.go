@@ -20,9 +20,10 @@ func pathAudit(b *backend) *framework.Path {
 	return &framework.Path{
 		Pattern: "audit$",
 		Fields: map[string]*framework.FieldSchema{
-			"from":  {Type: framework.TypeTime, Query: true, Description: "Start of the period."},
-			"to":    {Type: framework.TypeTime, Query: true, Description: "End of the period, exclusive."},
-			"after": {Type: framework.TypeString, Query: true, Description: "The value of next on the previous page."},
+			"from": {Type: framework.TypeTime, Query: true, Description: "Start of the period."},
+			"to":   {Type: framework.TypeTime, Query: true, Description: "End of the period, exclusive."},
+			"after": {Type: framework.TypeString, Query: true, Description: "To read the next page, send the value that the previous page " +
+				"returned in next."},
 			"limit": {Type: framework.TypeInt, Query: true, Description: "Number of events per page, 1 to 1000 (default 1000)."},
 		},
 		Operations: map[logical.Operation]framework.OperationHandler{
@@ -31,19 +32,22 @@ func pathAudit(b *backend) *framework.Path {
 					"events": {
 						Type:     framework.TypeSlice,
 						Required: true,
-						Description: "Events, oldest first. Each has time, kind, entry_type, name and actor. Where they apply: entity_id, " +
-							"entity_name, result, reason, account, server_url, credential_version, alias, fields, values, roles_added, " +
-							"roles_removed, gap_from, gap_to, and before, which has the earlier limits, users and password ages.",
+						Description: "Events, oldest first. Each event has time, kind, entry_type, name and actor. Where they apply, an event " +
+							"also has entity_id, entity_name, result, reason, account, server_url, credential_version, alias, fields, values, " +
+							"roles_added, roles_removed, gap_from, gap_to and before. The field before holds the earlier limits, users and " +
+							"password ages.",
 					},
-					"next":           {Type: framework.TypeString, Description: "Send it as after to read the next page. Absent on the last page."},
+					"next": {Type: framework.TypeString, Description: "To read the next page, send this value in the field after. " +
+						"Absent on the last page."},
 					"damaged":        {Type: framework.TypeInt, Description: "Number of unreadable events on this page. Absent if none."},
 					"complete_since": {Type: framework.TypeTime, Required: true, Description: "Time from which the record is complete."},
 				})),
 		},
 		HelpSynopsis: synopsis,
 		HelpDescription: `
-Events are kept for audit_retention, also after their entry is deleted. They name the changed
-fields, with the new values of switches, limits and dates, and never contain a secret.
+The engine keeps each event for audit_retention, even if you delete the entry that the event is
+about. An event names the changed fields, and gives the new values of switches, limits and
+dates. An event never contains a secret.
 
     vault read -format=json oracle-financials/audit from=2026-01-01 to=2027-01-01
 `,

@@ -26,20 +26,24 @@ func pathCheck(b *backend) *framework.Path {
 				Description: "Also query the modules that are not selected, and report those that the user can read (default false).",
 			},
 			"force": {
-				Type:        framework.TypeBool,
-				Description: "Log in once even while the lockout guard holds the engine's logins, within operator_login_budget (default false).",
+				Type: framework.TypeBool,
+				Description: "Log in once even if the lockout guard has stopped the engine's logins (default false). " +
+					"The login counts against operator_login_budget.",
 			},
 		},
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.UpdateOperation: newOperation(b.check, primaryNode, "check", "integration",
 				"Check one integration now and return its status.", responses("The status after the check.", statusSchema())),
 		},
-		HelpSynopsis: "Check one integration now: one login, then one row from each module.",
+		HelpSynopsis: "Check one integration now. The engine logs in once, and reads one row from each module.",
 		HelpDescription: `
-About five failed logins are assumed to lock an account, so after one failure the engine waits
-for hold_period before it tries once more. During this hold, a check without force=true does
-not log in, and returns the status with a warning. If the integration has a directory, the
-engine queries it first, and does not log in while one more failure would lock the account.
+About five failed logins are assumed to lock an account. After one failed login, the engine
+therefore waits for hold_period before it tries once more. During this wait, which is called a
+hold, a check does not log in unless you send force=true. The check returns the status with a
+warning instead.
+
+If the integration has a directory, the engine asks the directory first. The engine does not log
+in while one more failure would lock the account.
 
     vault write -f oracle-financials/check/gl-prod
     vault write oracle-financials/check/gl-prod least_privilege=true
@@ -93,8 +97,8 @@ func (b *backend) checkNow(ctx context.Context, req request, check rotation.Chec
 	if why := noResultText(snapshot, check.SideToRelease, decision, began); why != "" {
 		markCheckInconclusive(answer, why)
 	} else if by == lockout.ByOperator && snapshot.LastLoginRefused(check.SideToRelease) {
-		answer.AddWarning("Oracle rejected the login (HTTP 401), and about five failed logins lock the account: " +
-			"do not repeat this command, but follow the status's message")
+		answer.AddWarning("Oracle rejected the login (HTTP 401), and about five failed logins lock the account. Do not run this command again. " +
+			"Follow the message in the status instead")
 	}
 	if warning := wording.TokenCheckTimeoutWarning(snapshot, began); warning != "" {
 		answer.AddWarning(warning)
@@ -115,7 +119,7 @@ func noResultText(s account.Snapshot, side account.Side, decision lockout.Decisi
 		side = account.SideCurrent
 	}
 	owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: s.Integration.Name}
-	return "no login was sent: " + wording.DenialTextFor(owner, decision, side)
+	return "no login was sent, because " + wording.DenialTextFor(owner, decision, side)
 }
 
 // markCheckInconclusive records in the response that a requested check had no result: it sets no_result for programs, and adds why as a warning.
@@ -141,7 +145,7 @@ func (b *backend) resumeRotation(ctx context.Context, req request, by lockout.In
 	if statusErr == nil && (err != nil || outcome.Failure != account.NoFailure) {
 		decision := lockout.Decision{Denial: cmp.Or(outcome.Denial, lockout.DenyRotationUnderWay), Until: outcome.RetryAt}
 		markDenied(answer, decision.Denial)
-		markCheckInconclusive(answer, "no check was made: "+wording.DenialTextFor(owner, decision, ""))
+		markCheckInconclusive(answer, "no check was made, because "+wording.DenialTextFor(owner, decision, ""))
 	}
 	return answer, statusErr
 }

@@ -32,8 +32,8 @@ func configFields() map[string]*framework.FieldSchema {
 	return map[string]*framework.FieldSchema{
 		"allowed_hosts": {
 			Type: framework.TypeCommaStringSlice,
-			Description: `The only hosts to which the engine may send passwords (default "*.oraclecloud.com"). * matches any characters. ` +
-				"The engine checks the host when an integration is written and before every request.",
+			Description: "The only hosts to which the engine may send passwords (default \"*.oraclecloud.com\"). * matches any characters, and " +
+				"letter case is ignored. The engine checks the host when an integration is written and before every request.",
 		},
 		"max_concurrent_checks": {
 			Type:        framework.TypeInt,
@@ -45,8 +45,8 @@ func configFields() map[string]*framework.FieldSchema {
 		},
 		"disable_automated_sweep": {
 			Type: framework.TypeBool,
-			Description: "Stop the engine's own schedule, and the look-ups of lookup_period. " +
-				"Checks and scheduled rotations then run only when sweep or check is written (default false).",
+			Description: "Stop the engine's own schedule, and the lookups that lookup_period controls (default false). Checks and scheduled " +
+				"rotations then run only when somebody writes to sweep or check/.",
 		},
 		"audit_retention": {
 			Type:        framework.TypeDurationSecond,
@@ -54,21 +54,21 @@ func configFields() map[string]*framework.FieldSchema {
 		},
 		"lookup_period": {
 			Type: framework.TypeDurationSecond,
-			Description: "Time between the starts of two rounds of look-ups in an identity domain, " +
-				"which find a lock without a login (at least 1m, or 0 for never; default 1m).",
+			Description: "How often the engine looks up its users in an identity domain, measured from the start of one poll to the start of the " +
+				"next. A lookup finds a locked account without a login (at least 1m, or 0 for never; default 1m).",
 		},
 		"password_end_date": {
 			Type: framework.TypeString,
-			Description: "The deadline for the move to tokens. The default, 2027-03-31, " +
-				"is reported and not confirmed by Oracle. Empty for none. The agent warns of it for 60 days. " +
-				"From that day on, the advice for a rejected password leads to tokens.",
+			Description: "The date by which applications must use tokens instead of passwords. The default, 2027-03-31, has been reported, but " +
+				"Oracle has not confirmed it. Send an empty value for no deadline. The agent warns during the 60 days before the date. From that " +
+				"date on, the status recommends tokens when Oracle rejects a password.",
 		},
 	}
 }
 
 func pathConfig(b *backend) *framework.Path {
 	fields := configFields()
-	fields["force"] = boolField("Confirm an allowed_hosts that no longer allows a stored integration, directory or signer (default false).")
+	fields["force"] = boolField("Confirm that allowed_hosts should leave out a host that a stored integration, directory or signer uses (default false).")
 
 	return &framework.Path{
 		Pattern: "config",
@@ -79,13 +79,15 @@ func pathConfig(b *backend) *framework.Path {
 			logical.UpdateOperation: newOperation(b.configWrite, activeNode, "configure", "",
 				"Change the settings of the mount. Omitted fields keep their values.", emptyOrWarningResponses()),
 			logical.DeleteOperation: newOperation(b.configDelete, activeNode, "reset", "configuration",
-				"Restore the default settings, except allowed_hosts and a longer audit_retention.", emptyOrWarningResponses()),
+				"Restore the default settings. The engine keeps allowed_hosts, and keeps audit_retention if it "+
+					"is longer than the default.", emptyOrWarningResponses()),
 		},
-		HelpSynopsis: "Settings of this mount: allowed hosts, checks and look-ups, the audit record, and the deadline for tokens.",
+		HelpSynopsis: "Settings of this mount: allowed hosts, checks and lookups, the audit record, and the deadline for tokens.",
 		HelpDescription: `
-List your pods in allowed_hosts by their exact names: with a pattern, everybody who can write
-integrations can choose any host that it matches. A write replaces the whole list. It is refused
-without force=true if it leaves out a host that a stored integration, directory or signer uses.
+List your pods in allowed_hosts by their exact names. With a pattern, everybody who can write
+integrations can choose any host that the pattern matches. A write replaces the whole list. If
+the new list leaves out a host that a stored integration, directory or signer uses, the engine
+refuses the write unless you add force=true.
 
     vault write oracle-financials/config allowed_hosts=abcd.fa.us2.oraclecloud.com
     vault read oracle-financials/config
@@ -207,8 +209,8 @@ func (b *backend) configDelete(ctx context.Context, _ request) (*logical.Respons
 	// Damaged settings have lost their hosts, so the default ones may not allow every entry.
 	warnings := b.cache.DisallowedHostsWarnings()
 	if hosts := b.cache.Config().AllowedHosts; !slices.Equal(hosts, store.DefaultConfig().AllowedHosts) {
-		warnings = append(warnings, "allowed_hosts is kept, because the default could cut pods off, and allows those of every company: "+
-			"to change it, write the whole list")
+		warnings = append(warnings, "allowed_hosts is kept, because the default list could exclude your pods, and allows the pods of every "+
+			"company. To change allowed_hosts, write the whole list")
 	}
 	return withWarnings(nil, warnings), nil
 }

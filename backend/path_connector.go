@@ -19,14 +19,15 @@ func pathConnector(b *backend) *framework.Path {
 			Description:  "The password.",
 			DisplayAttrs: &framework.DisplayAttributes{Sensitive: true},
 		},
-		"oracle-financials-timeout":        {Type: framework.TypeInt, Required: true, Description: "Time limit for one request, in seconds."},
-		"oracle-financials-retry-attempts": {Type: framework.TypeInt, Required: true, Description: "How often to repeat a request after a temporary failure."},
+		"oracle-financials-timeout": {Type: framework.TypeInt, Required: true, Description: "Time limit for one request, in seconds."},
+		"oracle-financials-retry-attempts": {Type: framework.TypeInt, Required: true, Description: "How many times to retry a request after a " +
+			"temporary failure."},
 	}
 
 	return readPath(nounConnector, "connector-credentials", "Read the credential under the connector's own field names.", content, b.connectorRead, `
-Returns the same values as creds/, for tools that copy the fields of a secret unchanged. If
-the integration has a proxy_url, the response has the proxy's URL, and a password that
-works only there.
+This path returns the same values as creds/, for tools that copy the fields of a secret
+unchanged. If the integration has a proxy_url, the response contains the proxy's URL, and a
+password that works only for the proxy.
 
     vault read oracle-financials/connector/gl-prod
 `)

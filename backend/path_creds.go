@@ -20,20 +20,30 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-func pathCreds(b *backend) *framework.Path {
-	path := readPath(nounCreds, "credentials", "Read the user name and password, or the client secret, for an application.", credsSchema(), b.credsRead, `
-There is no lease. The other fields tell the application how to call the REST API. For a client
-secret, the response has client_id, client_secret, token_url and scope in place of username and
-password. A disabled integration returns 403.
+const credsHelp = `
+The credential has no lease. The other fields tell the application how to call the REST API. For
+a client secret, the response has client_id, client_secret, token_url and scope in place of
+username and password. If the integration is disabled, the read returns 403.
 
-A read without watch gets 503 if the password is known not to work, because each login with it
-counts towards a lock. A rejection without a known cause is not enough for that. While it is
-unknown whether Oracle has set a single account's new password, such a read waits up to ten
-seconds, and then gets 503 too.
+If the engine knows that the password does not work, the read returns 503, because each login
+with that password would bring the account closer to a lock. If Oracle rejects the password and
+the cause is unknown, the engine still returns the password. While it is unknown whether Oracle
+has set the new password of a single account, the read waits for up to ten seconds, and then
+returns 503.
+
+A proxy or client library can send watch=true to get the password in all of these cases. The
+response then has password_state, and the reader may send the password to Oracle only if that
+state is usable or verified. If Oracle rejects the password, the reader reports this by sending
+refused_version and refused_logins with its next read. A reader that has just started must count
+the failed logins in reported_logins as its own. A reader that sends reader_id must have no more
+logins in flight during the next second than login_limit allows.
 
     vault read oracle-financials/creds/gl-prod
     vault read -field=password oracle-financials/creds/gl-prod
-`)
+`
+
+func pathCreds(b *backend) *framework.Path {
+	path := readPath(nounCreds, "credentials", "Read the user name and password, or the client secret, for an application.", credsSchema(), b.credsRead, credsHelp)
 
 	path.Fields["watch"] = &framework.FieldSchema{
 		Type:  framework.TypeBool,
@@ -45,15 +55,15 @@ seconds, and then gets 503 too.
 	path.Fields["refused_version"] = &framework.FieldSchema{
 		Type:  framework.TypeInt,
 		Query: true,
-		Description: "With watch: the credential_version that Oracle has just rejected. " +
-			"The engine checks it within its login budget, and returns verified if the login works.",
+		Description: "With watch: the credential_version that Oracle has just rejected. The engine checks that password if its limit on failed " +
+			"logins allows a login. If the login works, password_state is verified.",
 	}
 
 	path.Fields["refused_logins"] = &framework.FieldSchema{
 		Type:  framework.TypeInt,
 		Query: true,
-		Description: "With refused_version or doubted_version: how many of the reader's logins have failed or may have. " +
-			"They are part of the lockout guard's count.",
+		Description: "With refused_version or doubted_version: how many of the reader's logins have failed or may have failed. The lockout guard " +
+			"adds them to its count of failed logins.",
 	}
 
 	path.Fields["refused_age"] = &framework.FieldSchema{
@@ -66,32 +76,31 @@ seconds, and then gets 503 too.
 	path.Fields["doubted_version"] = &framework.FieldSchema{
 		Type:  framework.TypeInt,
 		Query: true,
-		Description: "Like refused_version, for logins without a clear response. " +
-			"The engine neither counts them nor checks the password, unless test_result is refused or inconclusive.",
+		Description: "Works like refused_version, but for logins that got no clear response. The engine neither counts these logins nor checks " +
+			"the password, unless test_result is refused or inconclusive.",
 	}
 
 	path.Fields["test_result"] = &framework.FieldSchema{
 		Type:          framework.TypeString,
 		Query:         true,
 		AllowedValues: []any{"refused", "accepted", "inconclusive"},
-		Description: "With refused_version or doubted_version: what the reader has found out itself. " +
-			"Send refused once, if Oracle has rejected a test of the password; the engine records that report and holds its own logins. " +
-			"Send inconclusive to get a check if Oracle's responses may hide a rejection. " +
-			"After accepted the engine forgets the reported logins, and earlier ones that got no response or used another password.",
+		Description: "With refused_version or doubted_version: the result of the reader's own test of the password. If Oracle rejected the test, " +
+			"send refused once. The engine then records the failure and stops its own logins. If Oracle's responses may hide a rejection, send " +
+			"inconclusive, and the engine checks the password. If you send accepted, the engine forgets the reported logins, and also earlier " +
+			"logins that got no response or used another password.",
 	}
 
 	path.Fields["reader_id"] = &framework.FieldSchema{
-		Type:  framework.TypeString,
-		Query: true,
-		Description: "With watch: a random text of up to 64 characters that tells the reader from its replicas. " +
-			"The response then has login_limit.",
+		Type:        framework.TypeString,
+		Query:       true,
+		Description: "With watch: a random text of up to 64 characters that distinguishes this reader from its replicas. The response then has login_limit.",
 	}
 
 	path.Fields["own_failed_logins"] = &framework.FieldSchema{
 		Type:  framework.TypeInt,
 		Query: true,
-		Description: "With reader_id: how many logins of this reader alone have failed, without a rejected test. " +
-			"The engine adds up those of all readers.",
+		Description: "With reader_id: how many of this reader's own logins have failed, not counting a rejected test. The engine adds up the " +
+			"numbers of all readers.",
 	}
 
 	return path
@@ -123,7 +132,7 @@ func credsSchema() map[string]*framework.FieldSchema {
 		"retry_attempts": {
 			Type:        framework.TypeInt,
 			Required:    true,
-			Description: "How often to repeat a request after a temporary failure. Never repeat it after a 401.",
+			Description: "How many times to retry a request after a temporary failure. Never retry after a 401.",
 		},
 		"modules":            {Type: framework.TypeStringSlice, Required: true, Description: "The selected finance modules, or none."},
 		"credential_version": {Type: framework.TypeInt, Required: true, Description: "Starts at 1 and grows by 1 with every new password or client secret."},
@@ -140,8 +149,8 @@ func credsSchema() map[string]*framework.FieldSchema {
 		},
 		"failed_logins": {
 			Type: framework.TypeInt,
-			Description: "Only with watch: how many logins of the engine and of operators Oracle may count towards a lock. " +
-				"This includes a rejected test that a reader has reported.",
+			Description: "Only with watch: the number of logins by the engine and by operators that Oracle may have counted as failed. This " +
+				"includes a rejected test that a reader has reported.",
 		},
 		"reported_logins": {
 			Type: framework.TypeInt,
@@ -150,8 +159,8 @@ func credsSchema() map[string]*framework.FieldSchema {
 		},
 		"login_limit": {
 			Type: framework.TypeInt,
-			Description: "Only with reader_id: how many logins the reader may have in flight during the next second. " +
-				"It is 2 for a reader that has been busy alone, 0 while others need the account's remaining attempts, and otherwise 1.",
+			Description: "Only with reader_id: how many logins the reader may have in flight during the next second. The limit is 2 if this " +
+				"reader has been the only busy one, 0 while other readers need the account's remaining attempts, and otherwise 1.",
 		},
 	}
 
@@ -265,8 +274,8 @@ func withheldError(name string, reason account.WithholdReason) error {
 		cause = "Oracle rejects it, and by its date it has expired"
 	}
 
-	return usererror.New(usererror.TryAgain, "the password is not served, because %s: do not send an earlier copy, which can lock the account; "+
-		"for the repair, run `vault read MOUNT/status/%s`; a person who has to sign in with the password can read creds/ with watch=true", cause, name)
+	return usererror.New(usererror.TryAgain, "the password is not served, because %s. Do not send an earlier copy, which can lock the account. "+
+		"For the fix, run `vault read MOUNT/status/%s`. If you have to sign in with the password yourself, read creds/ with watch=true", cause, name)
 }
 
 // parseReaderReport returns what a read of creds/ reports about the reader's logins. It ignores an unknown test_result.

@@ -22,44 +22,47 @@ func directorySchema() map[string]*framework.FieldSchema {
 	return map[string]*framework.FieldSchema{
 		"type":      textField("fusion (Fusion SCIM on the pod) or identity_domain (OCI IAM). Required. Cannot be changed."),
 		"url":       textField("URL of the pod (fusion) or of the identity domain (identity_domain). Required."),
-		"username":  textField("fusion: a user with the privilege Use REST Service - Identity Integration."),
-		"client_id": textField("identity_domain: ID of an OAuth client that may read users."),
+		"username":  textField("For the type fusion: a user who has the privilege Use REST Service - Identity Integration."),
+		"client_id": textField("For the type identity_domain: the ID of an OAuth client that may read users."),
 		"allowed_usernames": {
 			Type: framework.TypeCommaStringSlice,
-			Description: "The only users that the engine may read and change through this directory. " +
-				"* matches any characters. The directory's own user never matches. Required, at most 100.",
+			Description: "The only users that the engine may read and change through this directory. * matches any characters, and letter case " +
+				"is ignored. The directory's own user never matches. Required, with at most 100 entries.",
 		},
 		"allowed_server_hosts": {
 			Type: framework.TypeCommaStringSlice,
-			Description: "identity_domain: hosts of the pods whose users are in this domain. " +
-				"Required for this type, at most 100. Passwords are set only for own_pods, " +
-				"and for hosts that are listed exactly, with their port unless that is 443. A fusion directory serves only its own host.",
+			Description: "For the type identity_domain: the hosts of the pods whose users are in this domain. Required for this type, with at " +
+				"most 100 entries. Letter case is ignored. The engine sets passwords only for the pods in own_pods, and for hosts that you list " +
+				"exactly, including the port unless it is 443. A fusion directory serves only its own host.",
 		},
 		"own_pods": {
 			Type: framework.TypeCommaStringSlice,
-			Description: "Read only: for identity_domain, the first pod URL that accepted a login, those in use at an upgrade, " +
-				"and the targets of moves from the directory's pods. Another host or port in url empties the list.",
+			Description: "Read only: for the type identity_domain, the pods that are known to belong to this domain. These are the first pod " +
+				"that accepted a login, the pods that were in use when you upgraded the engine, and the new URLs to which such pods were moved. " +
+				"If you change the host or port in url, the list is emptied.",
 		},
 		"allowed_integrations": allowedIntegrationsField(),
-		"policy": textField("Name of the policy for the directory's own password or client secret. " +
-			"Without one, the ages of the default policy apply, but not its schedule."),
+		"policy": textField("Name of the policy for the directory's own password or client secret. If you name no policy, the maximum ages of " +
+			"the default policy apply, but its rotation schedule does not."),
 		"password_set_time": {
 			Type: framework.TypeTime,
-			Description: "fusion: when the directory's password was set in Oracle (default: the time of its write). " +
-				"It works like an integration's password_set_time.",
+			Description: "For the type fusion: when the directory's password was set in Oracle (default: when the password was written to " +
+				"Vault). The field works like password_set_time of an integration.",
 		},
 		"client_secret_set_time": {
 			Type: framework.TypeTime,
-			Description: "identity_domain: when the client secret was generated (default: when Vault first stored it). " +
-				"A date that is too early can be corrected for one hour.",
+			Description: "For the type identity_domain: when the client secret was generated (default: when Vault first stored it). If you send " +
+				"a date that is too early, you have one hour to correct it.",
 		},
-		"client_secret_expiry_time": {Type: framework.TypeTime, Description: "Read only: when its client secret reaches client_secret_max_age."},
-		"audit_users":               {Type: framework.TypeSlice, Description: "Read only: what the audit knows about its client secret."},
+		"client_secret_expiry_time": {Type: framework.TypeTime, Description: "Read only: when the directory's client secret reaches client_secret_max_age."},
+		"audit_users": {Type: framework.TypeSlice, Description: "Read only: the facts about the directory's client secret that an " +
+			"audit export needs."},
 
-		"disable_automated_rotation": boolField("Read only: true while the policy's field of this name holds its own rotation back."),
+		"disable_automated_rotation": boolField("Read only: true while disable_automated_rotation in the policy stops the scheduled rotation of " +
+			"the directory's password."),
 
-		"password_expiry_time": {Type: framework.TypeTime, Description: "Read only: when its own password expires by its age."},
-		"next_rotation_time":   {Type: framework.TypeTime, Description: "Read only: time of its next scheduled rotation."},
+		"password_expiry_time": {Type: framework.TypeTime, Description: "Read only: when the directory's password expires, calculated from its age."},
+		"next_rotation_time":   {Type: framework.TypeTime, Description: "Read only: time of the next scheduled rotation of the directory's password."},
 		"ca_cert":              textField("PEM certificates to trust for this directory in addition to the system's. At most 64 KiB."),
 		"timeout":              {Type: framework.TypeDurationSecond, Description: "Time limit for one request, 1s to 1m (default 30s)."},
 		"secret_set":           {Type: framework.TypeBool, Description: "Read only: true if a password or client secret is stored."},
@@ -70,10 +73,10 @@ func directorySchema() map[string]*framework.FieldSchema {
 		"action":               textField("Read only. " + actionHelp),
 		"warnings":             {Type: framework.TypeStringSlice, Description: "Read only. " + warningsHelp},
 		"last_success_time":    {Type: framework.TypeTime, Description: "Read only: time of the last response, accurate to five minutes."},
-		"held_since":           {Type: framework.TypeTime, Description: "Read only: start of the hold on its logins."},
-		"rotation_phase":       textField("Read only: phase of the rotation of its own password: idle, prepared, sent, unverified or unresolved."),
-		"last_rotation_time":   {Type: framework.TypeTime, Description: "Read only: time of the last rotation of its own password."},
-		"last_rotation_error":  textField("Read only: why the last rotation of its own password failed. Absent if it succeeded."),
+		"held_since":           {Type: framework.TypeTime, Description: "Read only: since when the lockout guard has stopped the directory's logins."},
+		"rotation_phase":       textField("Read only: phase of the rotation of the directory's password: idle, prepared, sent, unverified or unresolved."),
+		"last_rotation_time":   {Type: framework.TypeTime, Description: "Read only: time of the last rotation of the directory's password."},
+		"last_rotation_error":  textField("Read only: why the last rotation of the directory's password failed. Absent if the rotation succeeded."),
 		"rotated":              boolField("Read only: true in the response to a rotate or reconcile that has finished a rotation, and otherwise absent."),
 	}
 }
@@ -91,8 +94,8 @@ func directoryFields() map[string]*framework.FieldSchema {
 	all := directorySchema()
 	all["name"] = nameField("directory")
 	for field, description := range map[string]string{
-		"password":      "fusion: the password of username. Write-only.",
-		"client_secret": "identity_domain: the secret of client_id. Write-only.",
+		"password":      "For the type fusion: the password of username. Write-only.",
+		"client_secret": "For the type identity_domain: the secret of client_id. Write-only.",
 	} {
 		all[field] = &framework.FieldSchema{
 			Type:         framework.TypeString,
@@ -101,18 +104,18 @@ func directoryFields() map[string]*framework.FieldSchema {
 		}
 	}
 
-	all["replace_user"] = replaceUserField("Confirm another url or username, which deletes the stored secret")
+	all["replace_user"] = replaceUserField("Confirm a change of url or username, which deletes the stored password or client secret")
 	all["retry_refused"] = retryRefusedField()
 	all["force"] = &framework.FieldSchema{
 		Type: framework.TypeBool,
-		Description: "Confirm a write after which the directory no longer serves an integration that uses it, or a delete " +
-			"if the engine generated the directory's password, or is rotating it (default false).",
+		Description: "On a write, confirm that the directory will no longer serve an integration that uses it. On a delete, confirm the deletion " +
+			"of a password that the engine generated or is rotating (default false).",
 	}
 
 	all["verify_connection"] = &framework.FieldSchema{
 		Type:        framework.TypeBool,
 		Default:     true,
-		Description: "Verify the login by a look-up before anything is stored (default true). Not stored.",
+		Description: "Verify the login with a lookup before anything is stored (default true). Not stored.",
 	}
 	return all
 }
@@ -140,16 +143,16 @@ func pathDirectories(b *backend) *framework.Path {
 			logical.DeleteOperation: newOperation(b.directoryDelete, primaryNode, "delete", "directory",
 				"Delete a directory that no integration uses.", noContentResponses()),
 		},
-		HelpSynopsis: "A second login to Oracle that shows why a user cannot log in, and sets passwords.",
+		HelpSynopsis: "An administrative login to Oracle, with which the engine finds out why a user cannot log in, and sets passwords.",
 		HelpDescription: `
 Oracle is assumed to return the same response for a wrong password and for a locked, expired
 or disabled user. Through a directory, the engine can look up the real reason. An identity
 domain shows nearly everything, and Fusion SCIM shows whether the user is active. To use a
 directory, name it in the field directory of the integration.
 
-Give each pod its own directory, with another name. A write replaces each list that it sends.
-The engine can reset the password of every user that allowed_usernames matches. List only
-integration users there, and allow only administrators to write directories.
+Give each pod its own directory, under a different name. If a write contains a list, that list
+replaces the stored list. The engine can reset the password of every user that allowed_usernames
+matches. List only integration users there, and allow only administrators to write directories.
 
     vault write oracle-financials/directories/prod type=fusion \
         url=https://abcd.fa.us2.oraclecloud.com username=VAULT_ADMIN \

@@ -16,9 +16,9 @@ import (
 
 func pathDirectoryReconcile(b *backend) *framework.Path {
 	return directoryPath("reconcile", reconcileFields("directory"), b.directoryReconcile,
-		"Release a hold on a directory's own logins, or name the valid password of its user.", `
-This works like reconcile/ for integrations. While it is unclear which password is valid, the
-engine does not use the directory. An identity domain accepts only action=release.
+		"Release the hold on a directory's own logins, or tell the engine which password of the directory's user is valid.", `
+This path works like reconcile/ for integrations. While it is unclear which password is valid,
+the engine does not use the directory. An identity domain accepts only action=release.
 
     vault write oracle-financials/directories/prod/reconcile action=release
     vault write oracle-financials/directories/prod/reconcile action=use_pending

@@ -19,11 +19,11 @@ import (
 func pathDirectoryRotate(b *backend) *framework.Path {
 	return directoryPath("rotate", map[string]*framework.FieldSchema{"name": nameField("directory")}, b.directoryRotate,
 		"Rotate the password of a fusion directory's own user now.", `
-The engine stores the new password before it sends it to Oracle, and uses it after a login
-has verified it. The user sets its own password over Fusion SCIM, which its privilege already
-allows. The response has rotated=true if the rotation has finished, and is an error with the
-reason if the password certainly did not change. The engine does not rotate an identity
-domain's client secret.
+The engine stores the new password before it sends it to Oracle, and uses the password once a
+login has verified it. The directory's user sets its own password over Fusion SCIM, and needs no
+further privilege for that. If the rotation has finished, the response has rotated=true. If the
+password certainly did not change, the response is an error that gives the reason. The engine
+does not rotate an identity domain's client secret.
 
     vault write -f oracle-financials/directories/prod/rotate
 `)
@@ -48,8 +48,8 @@ func (b *backend) directoryRotate(ctx context.Context, req request) (*logical.Re
 		return nil, err
 	}
 	if directory.Entry.Rotation.Phase() == account.PhaseUnresolved {
-		return nil, usererror.New(usererror.RotationOpen, "nothing was rotated, because the last rotation is unresolved: "+
-			"for the next step, run `vault read MOUNT/directories/%s`", req.name)
+		return nil, usererror.New(usererror.RotationOpen, "nothing was rotated, because the last rotation is unresolved. For the next step, run "+
+			"`vault read MOUNT/directories/%s`", req.name)
 	}
 
 	owner := account.PasswordOwner{Kind: account.OwnerDirectory, Name: req.name}

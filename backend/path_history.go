@@ -18,15 +18,16 @@ func pathHistory(b *backend) *framework.Path {
 		"events": {
 			Type:     framework.TypeSlice,
 			Required: true,
-			Description: "Events, oldest first. Each has seq, time, kind (" + prose.Or(account.EventKinds()) + "), " +
-				"from_state, to_state, reason, credential_version and actor. " +
-				"Where they apply: entity_id, entity_name, result, account, roles_added and roles_removed.",
+			Description: "Events, oldest first. Each event has seq, time, kind (" + prose.Or(account.EventKinds()) + "), from_state, to_state, " +
+				"reason, credential_version and actor. Where they apply, an event also has entity_id, entity_name, result, account, roles_added " +
+				"and roles_removed.",
 		},
 	}, b.historyRead, fmt.Sprintf(`
-Each event shows what changed, when, why and by whom. The actor is the display name of a
-token, or %s. Checks are listed only if they changed something. The kind reconcile means
-that a person named the valid password, and roles that a fusion directory showed other roles.
-seq corresponds to event_seq in status/. The agent prints the events as a table.
+Each event shows what changed, when, why and by whom. The actor is the display name of a Vault
+token, or %s. A check is listed only if it changed something. An event of the kind reconcile
+means that a person told the engine which password is valid. An event of the kind roles means
+that a fusion directory showed a change in the user's roles. The field seq corresponds to
+event_seq in status/. The agent prints the events as a table.
 
     oracle-financials-agent history gl-prod
     vault read -format=json oracle-financials/history/gl-prod

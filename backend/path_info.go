@@ -15,9 +15,9 @@ func pathInfo(b *backend) *framework.Path {
 				"Read the version of the plugin.", responses("The version.", map[string]*framework.FieldSchema{
 					"name":        textField("The plugin's name."),
 					"version":     textField("Its version."),
-					"commit":      textField("Commit from which it was built."),
+					"commit":      textField("Commit from which the plugin was built."),
 					"build_time":  textField("Time of the commit."),
-					"sdk_version": textField("Version of the Vault SDK that it uses."),
+					"sdk_version": textField("Version of the Vault SDK that the plugin uses."),
 				})),
 		},
 		HelpSynopsis:    "Version of the running plugin.",

@@ -21,7 +21,8 @@ func integrationSchema() map[string]*framework.FieldSchema {
 			"The engine adds a missing https://, and removes the path from the URL of a REST resource or a Fusion page. Required."),
 		"username": textField("Name of the Oracle integration user, spelled as in Fusion. " +
 			"A user can have only one integration per pod. Required, unless client_id is sent."),
-		"client_id": textField("ID of the OAuth client whose secret takes the place of a password or a signer. Fusion needs a user of this name."),
+		"client_id": textField("ID of an OAuth client whose secret is used instead of a password or a signer. Fusion must have a user whose name " +
+			"is this ID."),
 		"token_url": textField("With client_id: the identity domain's address, or the URL of its token endpoint."),
 		"scope":     textField("With client_id: Fusion's scope, as the application in the identity domain shows it. " + scopeSpacesHelp),
 		"client_secret_set_time": {
@@ -29,35 +30,36 @@ func integrationSchema() map[string]*framework.FieldSchema {
 			Description: "When the client secret was generated (RFC 3339 or a date, default: the time of the write).",
 		},
 		"timeout": {Type: framework.TypeDurationSecond, Description: "Time limit for one request, 1s to 1m (default 30s)."},
-		"retry_attempts": intField("How often a request is repeated after a temporary failure, such as 503, 0 to 10 (default 3). " +
-			"It is never repeated after a 401, or after a 502 or 504 that may hide one."),
+		"retry_attempts": intField("How many times a request is retried after a temporary failure such as 503, from 0 to 10 (default 3). A " +
+			"request is never retried after a 401, or after a 502 or 504 that may hide a 401."),
 		"modules": {
 			Type: framework.TypeCommaStringSlice,
-			Description: "Finance modules to verify: " + strings.Join(oracle.ModuleCodes(), ", ") + ", or their full names (default GL). " +
-				"With none, the engine checks only the login.",
+			Description: "Finance modules to verify: " + strings.Join(oracle.ModuleCodes(), ", ") + ", or their full names (default GL). If you " +
+				"send none as the value, the engine checks only the login.",
 		},
 		"probes": {
 			Type: framework.TypeKVPairs,
-			Description: "REST resources with which to verify modules, each as module=path and query below /fscmRestApi/resources/, " +
-				"such as GL=11.13.18.05/ledgersLOV?limit=1, or with the full path. " +
-				"A patch changes only the modules that it names, and null removes one.",
+			Description: "The REST resources that the engine reads to verify modules. Write each as MODULE=PATH, such as " +
+				"GL=11.13.18.05/ledgersLOV?limit=1. The path may have a query, and may begin with /fscmRestApi/resources/. A patch changes only " +
+				"the modules that it names, and null removes the probe of a module.",
 		},
 		"policy": textField(`Name of the policy (default "default").`),
-		"signer": textField("Name of the signer that gets access tokens for this user, in addition to the password or instead of it. Empty for none."),
+		"signer": textField("Name of the signer that gets access tokens for this user, in addition to the password or instead of the password. " +
+			"Send an empty value for no signer."),
 		"proxy_url": textField("URL of this integration's proxy, such as http://127.0.0.1:9721. " +
 			"connector/ then returns this URL, and a password that works only for the proxy."),
-		"directory": textField("Name of a directory that has this user and may read it. Empty for none."),
+		"directory": textField("Name of a directory that contains this user and is allowed to look the user up. Send an empty value for no directory."),
 		"password_set_time": {
 			Type: framework.TypeTime,
-			Description: "When the password was set in Oracle (RFC 3339 or a date, default: the time of the write). " +
-				"The engine calculates the expiry from it. It ignores, with a warning, a date that belongs to an earlier password. " +
-				"An empty value keeps the date of an unchanged password, and null resets it.",
+			Description: "When the password was set in Oracle (RFC 3339 or a date, default: the time of the write). The engine calculates the " +
+				"expiry from this date. If the date belongs to an earlier password, the engine ignores it and warns you. An empty value keeps " +
+				"the date of an unchanged password, and null resets the date.",
 		},
 		"ca_cert": textField("PEM certificates to trust for this pod, and for token_url, in addition to the system's. At most 64 KiB."),
 		"paused_until": {
 			Type: framework.TypeTime,
-			Description: "Pause scheduled checks and rotations until this time (RFC 3339). " +
-				"Needs pause_reason. null, an empty value or a past time ends the pause.",
+			Description: "Pause scheduled checks and rotations until this time (RFC 3339). You must also send pause_reason. To end the pause, " +
+				"send null, an empty value or a past time.",
 		},
 		"pause_reason": textField("Reason for the pause."),
 		"owner":        textField("Person or team responsible for the integration, up to 200 characters."),
@@ -69,19 +71,20 @@ func integrationSchema() map[string]*framework.FieldSchema {
 		},
 		"auto_rotate": {
 			Type: framework.TypeBool,
-			Description: "Rotate by the policy's schedule (default true). " +
-				"Set it to false while applications use their own copy of the password.",
+			Description: "Rotate the password on the policy's schedule (default true). Set this field to false while applications use their own " +
+				"copy of the password.",
 		},
-		"watch_only": boolField("Create a watched user, which has no login in Vault (default false). Needs an identity domain as directory. " +
-			"A later password ends the watching. To give the user only tokens, send false."),
+		"watch_only": boolField("Create a watched user, whose locks and expiry the engine reports without holding a credential (default false). " +
+			"The field directory must name an identity domain. If you store a password later, the user becomes an ordinary integration. To give " +
+			"a watched user tokens without a password, send false."),
 		"password_set": {Type: framework.TypeBool, Description: "Read only: true if a password is stored."},
 		"self_managed": {
 			Type: framework.TypeBool,
 			Description: "Let the user set its own password over Fusion SCIM, without a directory (default false). " +
 				"Needs accept_broad_privilege.",
 		},
-		"standby_username": textField("User name of a second account. " +
-			"A rotation changes this account's password, then swaps the two accounts, so applications act as the other user. Needs directory."),
+		"standby_username": textField("User name of a second account, which makes the integration a pair. A rotation changes this account's " +
+			"password and then swaps the two accounts, so that applications act as the other user. A pair needs a directory."),
 		"password_set_source": textField("Read only: source of password_set_time: operator, engine or assumed."),
 		"former_usernames":    formerUsernamesField(),
 		"credential_version":  intField("Read only: starts at 1 and grows by 1 with every new password or client secret."),
@@ -92,22 +95,22 @@ func integrationSchema() map[string]*framework.FieldSchema {
 func addIntegrationSecretFields(all map[string]*framework.FieldSchema) {
 	all["password"] = &framework.FieldSchema{
 		Type: framework.TypeString,
-		Description: "The password. Keeps its value if omitted. With a signer it is optional: " +
-			"a patch to null then deletes it for good, after a token of the user has opened a module. " +
-			"That needs replace_user, unless applications have read only tokens in the last 35 days. Write-only.",
+		Description: "The user's password. If you omit the field, the stored password stays. With a signer, the password is optional, and a " +
+			"patch to null deletes it permanently. Before deleting it, the engine verifies that a token of the user can read a module. The " +
+			"deletion needs replace_user=true, unless applications have read only tokens in the last 35 days. Write-only.",
 		DisplayAttrs: &framework.DisplayAttributes{Name: "Password", Sensitive: true},
 	}
 
 	all["standby_password"] = &framework.FieldSchema{
 		Type:         framework.TypeString,
-		Description:  "Password of the standby account. Keeps its value if omitted. Write-only.",
+		Description:  "Password of the standby account. If you omit the field, the stored password stays. Write-only.",
 		DisplayAttrs: &framework.DisplayAttributes{Name: "Standby password", Sensitive: true},
 	}
 
 	all["client_secret"] = &framework.FieldSchema{
 		Type: framework.TypeString,
-		Description: "Secret of client_id. Keeps its value if omitted, but a change of server_url, client_id, token_url, scope or ca_cert " +
-			"needs it again. A patch to null removes it, with token_url and scope. Write-only.",
+		Description: "Secret of client_id. If you omit the field, the stored secret stays. You must send the secret again when you change " +
+			"server_url, client_id, token_url, scope or ca_cert. A patch to null removes the secret, token_url and scope. Write-only.",
 		DisplayAttrs: &framework.DisplayAttributes{Name: "Client secret", Sensitive: true},
 	}
 }
@@ -120,55 +123,56 @@ func integrationFields() map[string]*framework.FieldSchema {
 
 	all["accept_broad_privilege"] = &framework.FieldSchema{
 		Type: framework.TypeBool,
-		Description: "Confirm that the privilege for self_managed " +
-			"lets everybody who reads creds reset any Fusion user (default false). Not stored.",
+		Description: "Confirm that you accept the risk of self_managed: the user needs a privilege with which everybody who reads creds/ can " +
+			"reset the password of any Fusion user (default false). Not stored.",
 	}
 
 	all["verify_connection"] = &framework.FieldSchema{
 		Type:    framework.TypeBool,
 		Default: true,
-		Description: "Log in to verify the password before anything is stored (default true). " +
-			"Only a disabled integration stores an earlier password without a login. Not stored.",
+		Description: "Log in to verify the password before anything is stored (default true). If you send a password that the account had " +
+			"earlier, the engine logs in regardless of this field, unless the integration is disabled. Not stored.",
 	}
 
 	all["cas"] = &framework.FieldSchema{
 		Type: framework.TypeInt,
-		Description: "Write only if this equals the current credential_version. " +
-			"0 only creates. With cas, the engine also tries a password that a rotation has replaced. " +
-			"With 0 and auto_rotate=false, as in an import, it never tries a replaced or rejected one, " +
-			"and stores modules=none if no module is named and Fusion forbids GL. Not stored.",
+		Description: "Write only if this number equals the current credential_version. With 0, the write can only create an integration. If you " +
+			"send cas, the engine also tries a password that a rotation has replaced. The exception is cas=0 together with auto_rotate=false, " +
+			"which an import sends. The engine then never tries a replaced or rejected password, and it stores modules=none if you named no " +
+			"module and Fusion forbids GL. Not stored.",
 	}
 
 	all["rotate_proxy_password"] = &framework.FieldSchema{
 		Type: framework.TypeBool,
-		Description: "Replace the password that connector/ shows for the proxy (default false). " +
-			"Proxies refuse the old one within 30 seconds. Not stored.",
+		Description: "Replace the password that connector/ shows for the proxy (default false). Proxies refuse the old password within 30 " +
+			"seconds. Not stored.",
 	}
 
 	all["forget_former_users"] = &framework.FieldSchema{
 		Type: framework.TypeCommaStringSlice,
-		Description: "Former users, or the user of an integration without a password, that replace, recover and retire should skip. " +
-			"Send it once their old passwords have ended in another way. Send a name with a comma or a leading @ in a JSON list. Not stored.",
+		Description: "Users that the commands replace, recover and retire should skip. You can name former users, or the current user of an " +
+			"integration without a password. Send this field after you have made their old passwords invalid in another way. If a name contains " +
+			"a comma or begins with @, send the names as a JSON list. Not stored.",
 	}
 
 	all["dry_run"] = &framework.FieldSchema{
 		Type: framework.TypeBool,
-		Description: "Check everything that needs no request to Oracle, including the lockout guard, " +
-			"and store nothing (default false). A password counts as new, even if it is the stored one. Not stored.",
+		Description: "Check everything that needs no request to Oracle, including the lockout guard, and store nothing (default false). A dry " +
+			"run treats every password as new, even the stored password. Not stored.",
 	}
 
 	all["if_refused"] = &framework.FieldSchema{
 		Type: framework.TypeBool,
-		Description: "Take password or standby_password only if Oracle rejects the stored one, " +
-			"and never try one that the account had earlier or that Oracle rejected (default false). Not stored.",
+		Description: "Accept password or standby_password only if Oracle rejects the stored password (default false). The engine then never " +
+			"tries a password that the account had earlier or that Oracle rejected. Not stored.",
 	}
 
 	all["retry_refused"] = retryRefusedField()
-	all["replace_user"] = replaceUserField("Confirm what cannot be undone: another server_url, username, standby_username or client_id, " +
-		"or the removal of a password that applications may need or that the engine generated")
+	all["replace_user"] = replaceUserField("Confirm a change that cannot be undone. This is a change of server_url, username, standby_username " +
+		"or client_id, or the removal of a password that applications may need or that the engine generated")
 	all["force"] = &framework.FieldSchema{
 		Type:        framework.TypeBool,
-		Description: "For a delete: confirm it if the engine generated a password of the integration, or is rotating one (default false).",
+		Description: "On a delete, confirm the deletion of a password that the engine generated or is rotating (default false).",
 	}
 	for alias, name := range aliases {
 		all[alias] = &framework.FieldSchema{
@@ -183,13 +187,15 @@ func integrationFields() map[string]*framework.FieldSchema {
 
 func pathIntegrations(b *backend) *framework.Path {
 	written := map[string]*framework.FieldSchema{
-		"credential_version":   {Type: framework.TypeInt, Description: "Version of the stored password."},
-		"state":                {Type: framework.TypeString, Description: "The state after the write."},
-		"severity":             {Type: framework.TypeString, Description: "Severity of that state."},
-		"password_expiry_time": {Type: framework.TypeTime, Description: "When the password expires by its age; earlier if that age is assumed."},
-		"next_rotation_time":   {Type: framework.TypeTime, Description: "Time of the next automatic rotation. Absent if there is none."},
-		"no_result":            boolField("True if the write repeated the stored password or client secret, and no login has tested it. A warning says why."),
-		"dry_run":              {Type: framework.TypeBool, Description: "True for a dry run, whose response has no version, state or severity."},
+		"credential_version": {Type: framework.TypeInt, Description: "Version of the stored password."},
+		"state":              {Type: framework.TypeString, Description: "The state after the write."},
+		"severity":           {Type: framework.TypeString, Description: "Severity of the state after the write."},
+		"password_expiry_time": {Type: framework.TypeTime, Description: "When the password expires, calculated from its age. The password can " +
+			"expire earlier if its age is only assumed."},
+		"next_rotation_time": {Type: framework.TypeTime, Description: "Time of the next automatic rotation. Absent if there is none."},
+		"no_result": boolField("True if the write contained the password or client secret that was already stored, and no login has " +
+			"tested it. A warning says why."),
+		"dry_run": {Type: framework.TypeBool, Description: "True for a dry run, whose response has no version, state or severity."},
 	}
 
 	write := func(verb, summary string) *framework.PathOperation {
@@ -218,8 +224,8 @@ An integration resembles a static role in Vault's LDAP or database engine. A wri
 user first: the engine logs in and reads one row from each selected module. If Oracle rejects
 the login, nothing is stored. To keep the password off the command line, pass it as @FILE. To
 switch to another pod, user or client, add replace_user=true, because the engine then deletes
-the old login. A write that repeats the stored password runs a check, and succeeds whatever
-that finds.
+the old login. If you write the password that is already stored, the engine runs a check, and
+the write succeeds even if the check fails.
 
     vault write oracle-financials/integrations/gl-prod \
         server_url=https://abcd.fa.us2.oraclecloud.com username=API_USER \

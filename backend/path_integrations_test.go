@@ -122,7 +122,7 @@ func TestWriteWarnings(t *testing.T) {
 
 	answer := m.Write(map[string]any{"modules": "fixed assets, General Ledger,accounts payable"})
 	warnings := strings.Join(answer.Warnings, "\n")
-	for _, part := range []string{"no REST resource for FA", "AP returned no row", "the audit needs that date"} {
+	for _, part := range []string{"no REST resource for FA", "AP returned no row", "The audit needs the day"} {
 		if !strings.Contains(warnings, part) {
 			t.Errorf("no warning of %q in %q", part, warnings)
 		}

@@ -17,12 +17,13 @@ import (
 // pathInvalidate returns the path retire/NAME/invalidate. It is separate from retire/NAME, which removes the stored passwords, so that no
 // mistake in the fields of a request for an invalidation can remove one.
 func pathInvalidate(r retireHandlers) *framework.Path {
-	const synopsis = "End the passwords of an integration that Vault does not hold."
+	const synopsis = "Invalidate the old passwords of an integration that Vault no longer stores."
 	return &framework.Path{
 		Pattern: "retire/" + namePattern + "/invalidate$",
 		Fields: map[string]*framework.FieldSchema{
-			"name":    nameField("integration"),
-			"before":  {Type: framework.TypeTime, Description: "Skip users that were invalidated after this time (RFC 3339, default: none are skipped)."},
+			"name": nameField("integration"),
+			"before": {Type: framework.TypeTime, Description: "Skip users whose passwords were invalidated after this time (RFC 3339). By " +
+				"default, no user is skipped."},
 			"dry_run": dryRunField(),
 		},
 		Operations: map[logical.Operation]framework.OperationHandler{
@@ -37,19 +38,21 @@ func pathInvalidate(r retireHandlers) *framework.Path {
 					"throttled": {
 						Type:        framework.TypeBool,
 						Required:    true,
-						Description: "True if Oracle returned 429. Repeat the request later.",
+						Description: "True if Oracle returned 429. Send the request again later.",
 					},
 				})),
 		},
 		HelpSynopsis: synopsis,
 		HelpDescription: `
-The directory sets a random password for each former standby, and for the integration's user if
-that has only tokens. The engine proves each password by one login, and discards it. Stored
-passwords stay as they are. The agent's commands replace and recover use this path.
+The directory sets a random password for each former standby account. If the integration has
+only tokens, the directory also sets a random password for the current user. The engine verifies
+each new password with one login, and then discards it. Stored passwords stay as they are. The
+agent's commands replace and recover use this path.
 
-The engine cannot end a client secret. The result is complete only if the stored one was first
-stored after the time in before, is not dated earlier, and has worked, and if no other has left
-the integration.
+The engine cannot invalidate a client secret. For an integration with a client secret, the
+result is complete only if the stored secret has worked, and was both first stored and generated
+after the time in the field before. In addition, the integration must have no former client
+whose secret may still work.
 
     vault write -f oracle-financials/retire/gl-prod/invalidate
 `,

@@ -20,13 +20,13 @@ import (
 const moveBatchTime = 6 * time.Second
 
 func pathMove(b *backend) *framework.Path {
-	const synopsis = "Carry out a permitted move for all integrations and fusion directories of the pod."
+	const synopsis = "Move all integrations and fusion directories of a pod to the new URL or CA that an administrator has permitted."
 	return &framework.Path{
 		Pattern: "move/" + namePattern + "$",
 		Fields: map[string]*framework.FieldSchema{
 			"name":    nameField("move"),
-			"id":      {Type: framework.TypeString, Description: "Move only if this is still the id of moves/:name. Required if that shows target_changed."},
-			"after":   {Type: framework.TypeString, Description: "The value of next in the previous response."},
+			"id":      {Type: framework.TypeString, Description: "Move only if moves/:name still has this id. Required if moves/:name shows target_changed."},
+			"after":   {Type: framework.TypeString, Description: "To continue, send the value that the previous response returned in next."},
 			"dry_run": dryRunField(),
 		},
 		Operations: map[logical.Operation]framework.OperationHandler{
@@ -38,16 +38,21 @@ func pathMove(b *backend) *framework.Path {
 						Description: "For each entry: entry_type, name, result (moved, would_move or failed), " +
 							"error, and untested_usernames for users that move without a login.",
 					},
-					"next": {Type: framework.TypeString, Description: "Present if entries remain: send it as after."},
+					"next": {Type: framework.TypeString, Description: "Present if entries remain to be moved. To continue, send this value in " +
+						"the field after."},
 				})),
 		},
 		HelpSynopsis: synopsis,
 		HelpDescription: `
-An entry is changed only if its login works at the new URL. An account whose rotation is
-unfinished, or whose password is known not to work, moves without a login, so that it can be
-repaired there. Passwords keep their age. One request works for a few seconds,
-and the agent's move command repeats it. Each attempt is in the audit record. A repeated move
-tries a rejected password again, within operator_login_budget.
+The engine changes an integration or directory only if its login works at the new URL. The
+exception is an account whose rotation is unfinished, or whose password is known not to work.
+Such an account moves without a login, so that you can fix it at the new URL. Passwords keep
+their age, and each attempt is written to the audit record.
+
+One request works for only a few seconds. If the response has the field next, send another
+request with that value in the field after. The agent's move command does this for you. If you
+run a move again, the engine tries a rejected password again, as far as operator_login_budget
+allows.
 
     vault write oracle-financials/move/prod id=ID
 
@@ -130,8 +135,8 @@ func loadValidMoveApproval(ctx context.Context, s *store.Store, req request) (st
 	case get(req.fields, "id", move.ID) != move.ID:
 		return move, usererror.New(usererror.CASMismatch, "an administrator has changed the move: to see it, run `vault read MOUNT/moves/%s`", req.name)
 	case changes.URLOrCADiffers && !req.fields.hasValue("id"):
-		return move, usererror.New(usererror.CASMismatch, "this name permitted another address or CA in the last 7 days: "+
-			"run `vault read MOUNT/moves/%s`, check new_server_url and new_ca_fingerprint, and send its id", req.name)
+		return move, usererror.New(usererror.CASMismatch, "a move of this name permitted another address or CA in the last 7 days. Run `vault "+
+			"read MOUNT/moves/%s`, check new_server_url and new_ca_fingerprint, and send the id that you see there", req.name)
 	}
 
 	return move, nil

@@ -18,9 +18,10 @@ import (
 
 func moveFields() map[string]*framework.FieldSchema {
 	return map[string]*framework.FieldSchema{
-		"server_url":     {Type: framework.TypeString, Description: "Stored URL of the pod. Required."},
-		"new_server_url": {Type: framework.TypeString, Description: "New URL (default: the same)."},
-		"new_ca_cert":    {Type: framework.TypeString, Description: "New ca_cert of at most 64 KiB, or empty for none. If omitted, each entry keeps its own."},
+		"server_url":     {Type: framework.TypeString, Description: "The pod's URL as it is stored now. Required."},
+		"new_server_url": {Type: framework.TypeString, Description: "The pod's new URL (default: the URL does not change)."},
+		"new_ca_cert": {Type: framework.TypeString, Description: "The new value of ca_cert, at most 64 KiB. An empty value removes the CA. If " +
+			"you omit the field, each integration and directory keeps its own ca_cert."},
 	}
 }
 
@@ -29,19 +30,22 @@ func pathMoves(b *backend) *framework.Path {
 	fields["name"] = nameField("move")
 
 	content := moveFields()
-	content["id"] = &framework.FieldSchema{Type: framework.TypeString, Description: "Changes with each write."}
-	content["expiry_time"] = &framework.FieldSchema{Type: framework.TypeTime, Description: "End of the permission, 7 days after the write."}
+	content["id"] = &framework.FieldSchema{Type: framework.TypeString, Description: "Identifies this version of the permission, and changes with " +
+		"each write."}
+	content["expiry_time"] = &framework.FieldSchema{Type: framework.TypeTime, Description: "When the permission expires, which is 7 days after " +
+		"the write."}
 	content["new_ca_fingerprint"] = &framework.FieldSchema{
-		Type:        framework.TypeString,
-		Description: "SHA-256 fingerprints of new_ca_cert, separated by commas, or none, or unchanged.",
+		Type: framework.TypeString,
+		Description: "SHA-256 fingerprints of new_ca_cert, separated by commas. The value is none if the move removes the CA, and unchanged if " +
+			"the move keeps the CA.",
 	}
 	content["target_changed"] = &framework.FieldSchema{
 		Type:        framework.TypeBool,
-		Description: "This name permitted another URL or CA in the last 7 days, so move/ requires id.",
+		Description: "True if a move of this name permitted a different URL or CA in the last 7 days. A write to move/ then requires id.",
 	}
 	content["ca_changed"] = &framework.FieldSchema{
 		Type:        framework.TypeBool,
-		Description: "This name permitted the same URL without these certificates in the last 7 days.",
+		Description: "True if a move of this name permitted the same URL without these certificates in the last 7 days.",
 	}
 
 	op := func(verb, summary string, do operation, responses map[int][]framework.Response) *framework.PathOperation {
@@ -58,8 +62,8 @@ func pathMoves(b *backend) *framework.Path {
 		},
 		HelpSynopsis: "An administrator's permission to move a pod to a new URL or certificate authority (CA).",
 		HelpDescription: `
-Nothing is sent until an operator writes move/. Give nobody both paths, because together they
-send stored passwords to a new URL.
+The engine sends nothing until an operator writes to move/. Do not give anybody access to both
+paths, because that person could send the stored passwords to a new URL.
 
     vault write oracle-financials/moves/prod server_url=https://abcd.fa.us2.oraclecloud.com \
         new_server_url=https://abcd.fa.ocs.oraclecloud.com
@@ -110,7 +114,7 @@ func (b *backend) moveWrite(ctx context.Context, req request) (*logical.Response
 	// The approval is already stored, so anything that would keep the move from working is reported as a warning, not as an error.
 	refs := entriesToMove(b.cache, move)
 	if len(refs) == 0 {
-		warnings = append(warnings, "this move changes no integration or directory: compare server_url with theirs")
+		warnings = append(warnings, "this move changes no integration or directory: compare server_url with the URL that they have stored")
 	}
 	warnings = append(warnings, certAuthorityWarnings(b.cache, move)...)
 	for _, ref := range refs {
@@ -122,7 +126,8 @@ func (b *backend) moveWrite(ctx context.Context, req request) (*logical.Response
 
 	data, err := moveResponseData(ctx, b.store, move)
 	if data["target_changed"] == true {
-		warnings = append(warnings, "this name permitted another target in the last 7 days: tell the operator the new one, which the move must name")
+		warnings = append(warnings, "a move of this name permitted another target in the last 7 days. Tell the operator the new target, because "+
+			"the operator must confirm it")
 	}
 	return &logical.Response{Data: data, Warnings: warnings}, err
 }

@@ -30,24 +30,26 @@ func policyRows() []policyField {
 	return []policyField{
 		{
 			"check_period", func(p *account.Policy) any { return &p.CheckPeriod }, true,
-			"Interval between checks, at least 1m (default 15m). Not together with check_schedule.",
+			"Interval between checks, at least 1m (default 15m). Cannot be combined with check_schedule.",
 		},
 		{
 			"check_schedule", func(p *account.Policy) any { return &p.CheckSchedule }, true,
-			"Times of the checks, as a five-field cron expression in UTC, such as 0 6 * * 1-5. Not together with check_period.",
+			"Times of the checks, as a five-field cron expression in UTC, such as 0 6 * * 1-5. Cannot be combined with check_period.",
 		},
 		{
 			"password_max_age", func(p *account.Policy) any { return &p.PasswordMaxAge }, false,
-			"Age at which Oracle expires the password (default 90d). 0 for never. Fusion's Security Console shows it in the user's category. " +
-				"A new policy starts with the value of the policy default, if that is shorter.",
+			"Age at which Oracle expires the password (default 90d), or 0 for never. Fusion's Security Console shows this age in the user's " +
+				"category. If the policy named default has a shorter age, a new policy starts with that age.",
 		},
 		{
 			"client_secret_max_age", func(p *account.Policy) any { return &p.ClientSecretMaxAge }, true,
-			"Age at which to replace an integration's or directory's client secret (default 0: no limit). The status warns from expiry_warning before it.",
+			"Age at which you want to replace the client secret of an integration or directory (default 0: no limit). The status begins to warn " +
+				"when less than expiry_warning is left.",
 		},
 		{
 			"expiry_warning", func(p *account.Policy) any { return &p.ExpiryWarning }, false,
-			"How long before its expiry a password is shown as expiring (default 14d). If the identity domain warns earlier, its period counts.",
+			"How long before its expiry a password is shown as expiring (default 14d). If the identity domain warns earlier, the engine uses the " +
+				"domain's period.",
 		},
 		{
 			"failure_threshold", func(p *account.Policy) any { return &p.FailureThreshold }, false,
@@ -59,7 +61,7 @@ func policyRows() []policyField {
 		},
 		{
 			"operator_login_budget", func(p *account.Policy) any { return &p.OperatorLoginBudget }, false,
-			"How many more failed logins people may cause within operator_login_window, 1 or 2 (default 2).",
+			"How many more failed logins operators may cause within operator_login_window, 1 or 2 (default 2).",
 		},
 		{
 			"operator_login_window", func(p *account.Policy) any { return &p.OperatorLoginWindow }, false,
@@ -67,30 +69,30 @@ func policyRows() []policyField {
 		},
 		{
 			"hold_period", func(p *account.Policy) any { return &p.HoldPeriod }, false,
-			"How long the engine waits after a failed login before it tries once more, at least 1m (default 24h). " +
-				"0 for no second try. At most an hour if an identity domain shows more than three attempts left.",
+			"How long the engine waits after a failed login before it tries once more, at least 1m (default 24h). With 0, the engine does not " +
+				"try again. If an identity domain shows that more than three attempts are left, the engine waits at most an hour.",
 		},
 		{
 			"unlock_delay", func(p *account.Policy) any { return &p.UnlockDelay }, false,
-			"How long the engine waits to log in again after a directory shows an unlock (default 1h, " +
-				"0 allowed). Oracle's API can reject the right password for a while.",
+			"How long the engine waits to log in again after a directory shows an unlock (default 1h, 0 allowed). Oracle's API can reject the " +
+				"right password for a while after an unlock.",
 		},
 		{
 			"rotation_period", func(p *account.Policy) any { return &p.RotationPeriod }, true,
-			"Interval between rotations, at least 1m (default 0: none). Not together with rotation_schedule.",
+			"Interval between rotations, at least 1m (default 0: none). Cannot be combined with rotation_schedule.",
 		},
 		{
 			"rotation_schedule", func(p *account.Policy) any { return &p.RotationSchedule }, true,
-			"Times of the rotations, as a five-field cron expression in UTC, such as 0 2 1 * * (default: none). Not together with rotation_period.",
+			"Times of the rotations, as a five-field cron expression in UTC, such as 0 2 1 * * (default: none). Cannot be combined with rotation_period.",
 		},
 		{
 			"rotation_window", func(p *account.Policy) any { return &p.RotationWindow }, true,
-			"How long after a time of rotation_schedule the rotation may still start, at least 1h. " +
-				"After that, it waits for the next time (default: none, so a missed rotation runs late).",
+			"How late a rotation may still start after its time in rotation_schedule, at least 1h. A rotation that misses this window waits for " +
+				"the next scheduled time (default: no window, so a missed rotation runs late).",
 		},
 		{
 			"rotate_before_expiry", func(p *account.Policy) any { return &p.RotateBeforeExpiry }, false,
-			"How long before the password expires to rotate it, at least 1m (default 0: never for this reason). Must be shorter than password_max_age.",
+			"Rotate the password this long before it expires, at least 1m (default 0: the expiry causes no rotation). Must be shorter than password_max_age.",
 		},
 		{
 			"disable_automated_rotation", func(p *account.Policy) any { return &p.DisableAutomatedRotation }, false,
@@ -197,15 +199,18 @@ The policy "default" always exists, and deleting it restores its default values.
 effect at once.
 
 A policy rotates passwords only if it has rotation_period, rotation_schedule or
-rotate_before_expiry. If it has several, the earliest time counts. A manual rotation also
-restarts rotation_period. Without rotate_before_expiry, that period ends at the latest three
-days before a manually stored password expires. To spread the load, integrations with the same
-policy rotate at slightly different times. If Vault was down when a rotation was due, the
-engine rotates once soon afterwards, unless rotation_window has ended.
+rotate_before_expiry. If the policy has several of these fields, the earliest time applies. A
+manual rotation restarts rotation_period. If the policy has rotation_period but no
+rotate_before_expiry, the engine rotates a manually stored password at least three days before
+it expires.
+
+To spread the load, integrations with the same policy rotate at slightly different times. If
+Vault was down when a rotation was due, the engine rotates once soon afterwards, unless
+rotation_window has ended.
 
 On Vault Enterprise, the engine also registers rotation_period and rotation_schedule with
-Vault's rotation manager. If that fails, the write returns a warning, and the engine's own
-schedule still rotates the passwords.
+Vault's rotation manager. If the registration fails, the write returns a warning, and the
+engine's own schedule still rotates the passwords.
 
     vault write oracle-financials/policies/critical check_period=5m expiry_warning=21d
     vault patch oracle-financials/integrations/gl-prod policy=critical

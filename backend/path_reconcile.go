@@ -43,19 +43,19 @@ func reconcileFields(noun string) map[string]*framework.FieldSchema {
 		"action": {
 			Type:          framework.TypeString,
 			AllowedValues: allowed,
-			Description: "release (end the hold and log in once), use_current, " +
-				"use_pending or use_previous (name the valid password), or adopt (store a password that was set by hand). Required.",
+			Description: "What to do. Required. release ends the hold and logs in once. use_current, use_pending and use_previous tell the " +
+				"engine which of its stored passwords is valid. adopt stores a password that somebody set by hand.",
 		},
 		"password": {
 			Type:         framework.TypeString,
-			Description:  "For adopt: the password that is valid in Oracle, which may be the stored one. Write-only.",
+			Description:  "For adopt: the password that is valid in Oracle. It may be the password that is already stored. Write-only.",
 			DisplayAttrs: &framework.DisplayAttributes{Name: "Password", Sensitive: true},
 		},
 		"count_reset": {
 			Type: framework.TypeBool,
-			Description: "Confirm that Oracle counts this user's failed logins from 0 again, " +
-				"because the account was locked and unlocked, or somebody signed in with the right password. " +
-				"The engine then drops the failed logins that applications reported, and all others from before operator_login_window (default false).",
+			Description: "Confirm that Oracle has reset this user's failed-login counter to 0 (default false). That happens when the account is " +
+				"locked and unlocked, or when somebody signs in with the right password. The engine then forgets the failed logins that " +
+				"applications reported, and all other failed logins that are older than operator_login_window.",
 		},
 	}
 }
@@ -81,7 +81,7 @@ func pathReconcile(b *backend) *framework.Path {
 				"Release a hold or name the valid password, and return the status.",
 				responses("The status after the change.", statusSchema())),
 		},
-		HelpSynopsis: "Release a hold, name the valid password, or store one that was set by hand.",
+		HelpSynopsis: "Release a hold, tell the engine which password is valid, or store a password that somebody set by hand.",
 		HelpDescription: `
 After a failed login, the engine stops logging in, because about five failures lock the
 account. Look at the account in Fusion first. If the stored password is right, use
@@ -93,9 +93,10 @@ After four failed logins in a row, including those that a proxy reported, no act
 login, and the engine does not try again. Lock and unlock the account or sign in once with
 the right password, then add count_reset=true.
 
-In the state unresolved, it is unclear which password is valid after a rotation, and the
-engine keeps all of them. Name the valid one with use_current, use_pending, use_previous or
-adopt. Each logs in once, and changes nothing if Oracle rejects the password.
+In the state unresolved, it is unclear which password is valid after a rotation, and the engine
+keeps every password that may be valid. Name the valid password with use_current, use_pending,
+use_previous or adopt. Each of these actions logs in once, and changes nothing if Oracle rejects
+the password.
 
     vault write oracle-financials/reconcile/gl-prod action=release
     vault write oracle-financials/reconcile/gl-prod action=use_pending
@@ -209,7 +210,7 @@ func dryRunRelease(f fields, snapshot account.Snapshot, side account.Side) error
 
 	if decision := snapshot.AllowRelease(get(f, "count_reset", false), clock.Now()); decision.Denial != lockout.Allowed {
 		owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: snapshot.Integration.Name}
-		return usererror.LoginDenied(decision.Denial, "no login would be sent: %s", wording.DenialTextFor(owner, decision, side))
+		return usererror.LoginDenied(decision.Denial, "no login would be sent, because %s", wording.DenialTextFor(owner, decision, side))
 	}
 	return nil
 }
@@ -222,8 +223,9 @@ func parseReconcileOptions(f fields, owner account.PasswordOwner, side account.S
 	case !slices.Contains(account.ReconcileActions(), action):
 		return account.ReconcileOptions{}, errUnknownAction()
 	case action == account.Adopt && sent == "":
-		return account.ReconcileOptions{}, usererror.BadRequest("action=adopt needs password: to log in with the stored one instead, run `%s`; "+
-			"if that is wrong and nobody knows the valid one, set a new password in Fusion, and send that", wording.ReleaseCommand(owner, side))
+		return account.ReconcileOptions{}, usererror.BadRequest("action=adopt needs password. To log in with the stored password instead, run "+
+			"`%s`. If the stored password is wrong and nobody knows the valid one, set a new password in Fusion, "+
+			"and adopt the new password", wording.ReleaseCommand(owner, side))
 	case action != account.Adopt && sent != "":
 		return account.ReconcileOptions{}, usererror.BadRequest("password is allowed only with action=adopt")
 	}
@@ -247,19 +249,20 @@ func (b *backend) reconcilePassword(
 func reconcileError(result rotation.ReconcileResult, err error, owner account.PasswordOwner, o account.ReconcileOptions, serverURL string) error {
 	switch {
 	case errors.Is(err, rotation.ErrRunning), errors.Is(err, store.ErrConcurrentChange):
-		return usererror.New(usererror.RotationOpen, "nothing changed, because a rotation is running: "+
-			"try again when `vault read MOUNT/%s` shows that it has ended", owner.StatusPath())
+		return usererror.New(usererror.RotationOpen, "nothing changed, because a rotation is running. Try again when `vault read MOUNT/%s` shows "+
+			"that it has ended", owner.StatusPath())
 	case err != nil:
 		return err
 	case result.ChosenPasswordMissing:
-		return usererror.New(usererror.NoPassword, "nothing changed, because the engine has no such password: "+
-			"for the next step, run `vault read MOUNT/%s`, or set a password by hand in Oracle and send it with action=adopt", owner.StatusPath())
+		return usererror.New(usererror.NoPassword, "nothing changed, because the engine has no such password. For the next step, run `vault read "+
+			"MOUNT/%s`, or set a password by hand in Oracle and send it with action=adopt", owner.StatusPath())
 	case result.Decision.Denial != lockout.Allowed && result.CanUseWriteInstead:
 		// The login to test a new password was denied. The advice can offer a write with verify_connection=false, which needs no login.
-		return usererror.LoginDenied(result.Decision.Denial, "nothing changed and no login was sent: %s",
+		return usererror.LoginDenied(result.Decision.Denial, "nothing changed and no login was sent, because %s",
 			wording.AdoptionDenialText(owner, result.Decision, o.Side))
 	case result.Decision.Denial != lockout.Allowed:
-		return usererror.LoginDenied(result.Decision.Denial, "nothing changed and no login was sent: %s", wording.DenialTextFor(owner, result.Decision, o.Side))
+		return usererror.LoginDenied(result.Decision.Denial, "nothing changed and no "+
+			"login was sent, because %s", wording.DenialTextFor(owner, result.Decision, o.Side))
 	}
 
 	// The lockout guard allowed the login, so the error depends on Oracle's response.
@@ -273,13 +276,14 @@ func reconcileError(result rotation.ReconcileResult, err error, owner account.Pa
 			"About five failed logins lock the account, so look at it in Fusion before you try again.",
 			"After an unlock, wait an hour, then run `vault read MOUNT/"+owner.StatusPath()+"`"))
 	case oracle.LoginUnanswered:
-		return usererror.New(usererror.LoginUnanswered, "nothing changed: %s Oracle may have received the login, so it counts against operator_login_budget.",
+		return usererror.New(usererror.LoginUnanswered, "nothing changed, because %s Oracle may have received the login, "+
+			"so it counts against operator_login_budget.",
 			wording.PodUnreachableMessage(result.Findings, serverURL))
 	case oracle.LoginUnproved: // handled by the return statement after the switch
 	}
 
 	return usererror.ThrottledIf(result.Findings.Cause.Throttled(),
-		usererror.New(usererror.Unreachable, "nothing changed: %s", wording.PodUnreachableMessage(result.Findings, serverURL)))
+		usererror.New(usererror.Unreachable, "nothing changed, because %s", wording.PodUnreachableMessage(result.Findings, serverURL)))
 }
 
 // release handles action=release. If the account has an unfinished rotation, release continues the rotation. Otherwise it runs a check with

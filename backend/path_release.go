@@ -17,14 +17,14 @@ import (
 )
 
 func pathRelease(b *backend) *framework.Path {
-	const synopsis = "Release all held accounts of a pod after an outage."
+	const synopsis = "Release the holds on all accounts of a pod after an outage."
 	return &framework.Path{
 		Pattern: "release$",
 		Fields: map[string]*framework.FieldSchema{
 			"server_url": {Type: framework.TypeString, Description: "URL of the pod. Required."},
 			"count_reset": {
 				Type:        framework.TypeBool,
-				Description: "Confirm that Oracle did not count the failed logins, or counts from 0 again (default false).",
+				Description: "Confirm that Oracle did not count the failed logins, or has reset its failed-login counters to 0 (default false).",
 			},
 		},
 		Operations: map[logical.Operation]framework.OperationHandler{
@@ -40,14 +40,14 @@ func pathRelease(b *backend) *framework.Path {
 		},
 		HelpSynopsis: synopsis,
 		HelpDescription: `
-Works like reconcile with action=release for each held integration and fusion directory of
-the pod. Each login counts against operator_login_budget. Paused integrations are skipped, and
-so are passwords that a directory shows as expired or replaced. If the lockout guard allows no
-login for an account, a warning says why, and when it will.
+This path works like reconcile/ with action=release, for each held integration and fusion
+directory of the pod. Each login counts against operator_login_budget. The engine skips paused
+integrations, and passwords that a directory shows as expired or replaced. If the lockout guard
+allows no login for an account, a warning says why, and when a login will be allowed.
 
-The release tests one user at a time until Oracle accepts one, beginning with the fewest failed
-logins. If a login fails before that, it skips the users who have only one attempt left, unless
-you send count_reset=true.
+The engine tests one user at a time until Oracle accepts a login, and begins with the user who
+has the fewest failed logins. If a login fails before Oracle has accepted any, the engine skips
+the users who have only one attempt left, unless you send count_reset=true.
 
     vault write oracle-financials/release server_url=https://abcd.fa.us2.oraclecloud.com
 `,
@@ -75,25 +75,26 @@ func (b *backend) releasePod(ctx context.Context, req request) (*logical.Respons
 // releaseWarnings says for which accounts a release has sent no login, and which still fail.
 func releaseWarnings(r rotation.PodReleaseResult) (warnings []string) {
 	if len(r.Released)+len(r.Held) == 0 {
-		warnings = append(warnings, "no login was sent for an integration, because none on this pod is held, except perhaps paused ones")
+		warnings = append(warnings, "no login was sent for an integration, because no integration on this pod is held. Paused integrations are skipped")
 	}
 	warnings = append(warnings, deniedLoginWarnings(r)...)
 
 	if len(r.TimedOut) > 0 {
-		warnings = append(warnings, "there is no result yet for "+ownerListText(r.TimedOut)+", and the release continues: "+
-			"in a minute, run `vault read MOUNT/"+r.TimedOut[0].StatusPath()+"`")
+		warnings = append(warnings, "there is no result yet for "+ownerListText(r.TimedOut)+", and the release continues. In a minute, run "+
+			"`vault read MOUNT/"+r.TimedOut[0].StatusPath()+"`")
 	}
 	if len(r.TestedButHeld) > 0 {
-		warnings = append(warnings, "no login was accepted for "+ownerListText(r.TestedButHeld)+", and about five failed logins lock an account: "+
-			"before you repeat this command, run `vault read MOUNT/"+r.TestedButHeld[0].StatusPath()+"`")
+		warnings = append(warnings, "no login was accepted for "+ownerListText(r.TestedButHeld)+", and about five failed logins lock an "+
+			"account. Before you run this command again, run `vault read MOUNT/"+r.TestedButHeld[0].StatusPath()+"`")
 	}
 	if len(r.Skipped) > 0 {
-		warnings = append(warnings, "no login was sent for "+ownerListText(r.Skipped)+", because Oracle accepted none, and each has only one attempt left: "+
-			"when the pod accepts logins, repeat this command; if it had no outage, run `vault read MOUNT/"+r.Skipped[0].StatusPath()+"`")
+		warnings = append(warnings, "no login was sent for "+ownerListText(r.Skipped)+", because Oracle accepted none of the tested logins, "+
+			"and each of these accounts has only one attempt left. When the pod accepts logins, run this command again, but if it had no outage, "+
+			"run `vault read MOUNT/"+r.Skipped[0].StatusPath()+"`")
 	}
 	if len(r.Ended) > 0 {
 		warnings = append(warnings, "no login was sent for "+ownerListText(r.Ended)+", because the directory shows that the password has "+
-			"expired or was replaced: for the repair, run `vault read MOUNT/"+r.Ended[0].StatusPath()+"`")
+			"expired or was replaced. For the fix, run `vault read MOUNT/"+r.Ended[0].StatusPath()+"`")
 	}
 	if len(r.ReleasedButCritical) > 0 {
 		warnings = append(warnings, "the hold is lifted for "+ownerListText(r.ReleasedButCritical)+", but a critical problem remains: "+
@@ -133,9 +134,9 @@ func deniedLoginWarnings(r rotation.PodReleaseResult) (warnings []string) {
 		why := wording.DenialTextFor(first.Owner, first.Decision, "")
 		switch {
 		case first.Decision.Denial == lockout.DenyRefusedInARow && namesAll:
-			why = wording.DenialText(first.Decision) + "; after you have done that for each, repeat this command with count_reset=true"
+			why = wording.DenialText(first.Decision) + ". After you have done that for each account, repeat this command with count_reset=true"
 		case first.Decision.Denial == lockout.DenyRefusedInARow:
-			why += ", and send count_reset=true only for a single account"
+			why += ". Send count_reset=true only for a single account"
 		}
 		warnings = append(warnings, "no login was sent for "+ownerListText(owners)+": "+why)
 		denials = others

@@ -20,14 +20,31 @@ const (
 	maxReportLimit     = 1000
 )
 
-const apiLevelHelp = "Level of the engine's API. The agent refuses an engine whose level is below its own."
+const apiLevelHelp = "Level of the engine's API. The agent refuses to work with an engine whose level is lower than the agent needs."
+
+const reportHelp = `
+The report has pages, ordered by the integrations' names. To get the next page, send the last
+name of the current page in the field after. Read all pages once, and keep the revision of the
+first page, so that you miss no change that happens between two pages. From then on, send that
+revision in the field since to read only the changes.
+
+If the response has full=true although you sent since, the engine cannot tell what has changed,
+usually because it was restarted. Replace everything that you have stored with the new report.
+Fields that change merely as time passes (days_until_expiry, held and usage) do not count as a
+change.
+
+    vault read oracle-financials/report
+    vault read oracle-financials/report limit=100 after=gl-prod
+    vault read oracle-financials/report since=4FQZ7K2M-17
+`
 
 func pathReport(b *backend) *framework.Path {
 	return &framework.Path{
 		Pattern: "report$",
 		Fields: map[string]*framework.FieldSchema{
 			"limit": {Type: framework.TypeInt, Query: true, Description: "Number of integrations per page, 1 to 1000 (default 500)."},
-			"after": {Type: framework.TypeString, Query: true, Description: "Last name of the previous page."},
+			"after": {Type: framework.TypeString, Query: true, Description: "To read the next page, send the name of the last integration on the " +
+				"previous page."},
 			"since": {
 				Type:        framework.TypeString,
 				Query:       true,
@@ -42,7 +59,7 @@ func pathReport(b *backend) *framework.Path {
 					"revision": {
 						Type:        framework.TypeString,
 						Required:    true,
-						Description: "Revision of the report, to send as since.",
+						Description: "Revision of the report. To read only later changes, send this value in the field since.",
 					},
 					"full": {
 						Type:        framework.TypeBool,
@@ -64,14 +81,15 @@ func pathReport(b *backend) *framework.Path {
 					"signers": {
 						Type:     framework.TypeSlice,
 						Required: true,
-						Description: "All signers, each with its name and the fields of signers/:name. " +
-							"An unreachable one has failures, with first_time and last_time.",
+						Description: "All signers, each with its name and the fields of signers/:name. An unreachable signer also has the field " +
+							"failures, with first_time and last_time.",
 					},
 					"password_end_time": {Type: framework.TypeTime, Description: "The deadline for the move to tokens, as set in config. Absent if never."},
 					"directories": {
-						Type:        framework.TypeSlice,
-						Required:    true,
-						Description: "All directories, each with its name and the fields of directories/:name, and failures like a signer.",
+						Type:     framework.TypeSlice,
+						Required: true,
+						Description: "All directories, each with its name and the fields of directories/:name. An unreachable directory also has " +
+							"the field failures, as a signer does.",
 					},
 					"deleted": {
 						Type:        framework.TypeStringSlice,
@@ -81,25 +99,15 @@ func pathReport(b *backend) *framework.Path {
 					"sweep": {
 						Type:     framework.TypeMap,
 						Required: true,
-						Description: "State of the sweep: last_started_time, last_finished_time, lag_seconds and due. " +
-							"A report with nothing due counts as an empty sweep.",
+						Description: "State of the sweep: last_started_time, last_finished_time, lag_seconds and due. If nothing is due, reading " +
+							"the report counts as a finished sweep.",
 					},
 					"version":   {Type: framework.TypeString, Required: true, Description: "Version of the plugin."},
 					"api_level": {Type: framework.TypeInt, Required: true, Description: apiLevelHelp},
 				})),
 		},
-		HelpSynopsis: "State of the whole mount for monitoring: statuses, counts by state, and the sweep.",
-		HelpDescription: `
-Read all pages once, then send since to read only the changes. Use the revision of the first
-page, so that you miss no change between two pages. If full is true although you sent since,
-the engine cannot say what changed, usually because of a restart. The report then replaces
-everything that you stored. Fields that change with time alone (days_until_expiry, held, usage)
-do not count as a change.
-
-    vault read oracle-financials/report
-    vault read oracle-financials/report limit=100 after=gl-prod
-    vault read oracle-financials/report since=4FQZ7K2M-17
-`,
+		HelpSynopsis:    "State of the whole mount for monitoring: statuses, counts by state, and the sweep.",
+		HelpDescription: reportHelp,
 	}
 }
 

@@ -37,13 +37,14 @@ func pathRetire(r retireHandlers) *framework.Path {
 			"name": nameField("integration"),
 			"force": {
 				Type: framework.TypeBool,
-				Description: "Remove a password even if it was read in the last 35 days, or no token was. " +
-					"Invalidate it even if the move to tokens is not proved, or a second time (default false).",
+				Description: "Remove the password even if it was read in the last 35 days, or if no token was read in that time. With " +
+					"invalidate, also proceed if applications have not yet read only tokens for 35 days, or if the password was invalidated " +
+					"before (default false).",
 			},
 			"invalidate": {
 				Type: framework.TypeBool,
-				Description: "Also let the directory set a password that nobody knows (default false). " +
-					"An application that still sends the old one can lock the account.",
+				Description: "Also let the directory set a password that nobody knows (default false). An application that still sends the old " +
+					"password can lock the account.",
 			},
 			"dry_run": dryRunField(),
 		},
@@ -55,19 +56,21 @@ func pathRetire(r retireHandlers) *framework.Path {
 						Required:    true,
 						Description: "retired, would_retire or already_retired.",
 					},
-					"invalidated": {Type: framework.TypeBool, Required: true, Description: "True if a login has proved that the old passwords were replaced."},
-					"users":       invalidationResultsSchema(),
+					"invalidated": {Type: framework.TypeBool, Required: true, Description: "True if a login has confirmed that the old passwords " +
+						"were replaced."},
+					"users": invalidationResultsSchema(),
 				})),
 		},
 		HelpSynopsis: synopsis,
 		HelpDescription: `
 The engine first verifies a token. The request fails unless applications have read tokens, and
-not the password, in the last 35 days. A pair becomes a single account. This cannot be undone,
-except by writing a new password.
+not the password, in the last 35 days. A pair becomes a single account. You cannot undo the
+removal, but you can write a new password.
 
-An invalidation is refused until applications have read only tokens for 35 days, because it also
-ends their own copies of the password. It needs no working token, and covers former standby
-accounts too. The request fails if an old password may still log in after it.
+With invalidate=true, the engine also replaces the password in Oracle, so the copies that
+applications keep stop working. The engine therefore refuses this until applications have read
+only tokens for 35 days. The invalidation needs no working token, and also covers former standby
+accounts. If an old password may still work afterwards, the request fails.
 
     vault write -f oracle-financials/retire/gl-prod
     vault write oracle-financials/retire/gl-prod invalidate=true
@@ -205,9 +208,9 @@ func (r retireHandlers) checkTokensWork(name string, now time.Time) error {
 	snapshot, _ := r.cache.Snapshot(name)
 	if snapshot.Token == nil {
 		return usererror.New(usererror.PasswordNeeded,
-			"the password is kept until tokens work: add a signer with `vault patch MOUNT/integrations/%s signer=SIGNER`, "+
-				"or replace the password with a client secret; if its applications have moved to another integration, delete this one instead, "+
-				"with force=true if it was rotated", name)
+			"the password is kept until tokens work. Add a signer with `vault patch MOUNT/integrations/%s signer=SIGNER`, or replace the "+
+				"password with a client secret. If the applications now use another integration, delete this integration instead, with "+
+				"force=true if its password was rotated", name)
 	}
 	if snapshot.RetirementReadiness(now) != account.RetirementNeedsTokens {
 		return nil
@@ -229,8 +232,8 @@ func (r retireHandlers) answer(req request, result string, resets []account.Pass
 	}
 
 	if entry.Client != nil {
-		warnings = append(warnings, "the client secret stays: to end its copies, regenerate it in the identity domain; to move to a signer, "+
-			"run `vault patch MOUNT/integrations/"+req.name+" signer=SIGNER client_secret=null`")
+		warnings = append(warnings, "the client secret stays. To invalidate its copies, regenerate the secret in the identity domain. To use a "+
+			"signer instead, run `vault patch MOUNT/integrations/"+req.name+" signer=SIGNER client_secret=null`")
 	}
 	for _, reset := range resets {
 		if reset.Result == account.ResetSkipped || reset.Result == account.ResetUnverified {
@@ -244,7 +247,7 @@ func (r retireHandlers) answer(req request, result string, resets []account.Pass
 func passwordStillValidWarning(s account.Snapshot, entry store.IntegrationEntry, now time.Time) string {
 	const warning = "Oracle may still accept the removed password: "
 	if entry.Directory == "" || !entry.PasswordRetired() { // the engine does not reset a user that an OAuth client has replaced
-		return warning + "when no application sends a copy any more, reset it in Fusion"
+		return warning + "when no application sends a copy any more, reset the password in Fusion"
 	}
 
 	advice := "to replace it with one that nobody knows, run `vault write MOUNT/retire/" + s.Integration.Name + " invalidate=true`"

@@ -23,10 +23,11 @@ func pathRotate(b *backend) *framework.Path {
 		Pattern: nounRotate + "/" + namePattern + "$",
 		Fields: map[string]*framework.FieldSchema{
 			"name": nameField("integration"),
-			"cas":  {Type: framework.TypeInt, Description: "Rotate only if this equals the current credential_version. It also confirms, as force does."},
+			"cas": {Type: framework.TypeInt, Description: "Rotate only if this number equals the current credential_version. Sending cas also " +
+				"confirms the rotation, as force=true does."},
 			"force": {
 				Type:        framework.TypeBool,
-				Description: "Confirm a rotation that ends a password which applications may still hold (default false).",
+				Description: "Confirm the rotation even though applications may still use the password that it replaces (default false).",
 			},
 			"dry_run": dryRunField(),
 		},
@@ -37,9 +38,10 @@ func pathRotate(b *backend) *framework.Path {
 		HelpSynopsis: "Rotate the password now: generate it, set it in Oracle, verify it, and serve it.",
 		HelpDescription: `
 The engine stores the new password before it sends it to Oracle. creds/ returns the new password
-as soon as a login has verified it. For a single account that was rotated before, it does so as
-soon as Oracle has confirmed the change. While it is unknown whether Oracle has changed a single
-account's password, a read of creds/ waits for up to ten seconds, and then returns 503.
+as soon as a login has verified it. For a single account that was rotated before, creds/ returns
+the new password as soon as Oracle has confirmed the change. While it is unknown whether Oracle
+has changed a single account's password, a read of creds/ waits for up to ten seconds, and then
+returns 503.
 
 The response is the status, without the password. It has rotated=true if the rotation has
 finished, or else a warning that says why not. An unfinished rotation continues in the
@@ -47,14 +49,15 @@ background, and rotation_phase in the status shows its progress. If the password
 not change, the response is an error with the reason.
 
 A rotation needs a directory on the integration (or self_managed), and a stored password that
-has worked before. With a directory, it also restores access if the password in Oracle was
-changed and lost. The first rotation of a single account also needs a response from the pod,
+has worked before. With a directory, a rotation also restores access if the password in Oracle
+was changed and lost. The first rotation of a single account also needs a response from the pod,
 unless the integration is disabled.
 
-Two rotations are refused without force=true or cas, because applications that still hold the
-old password would lock the account: the first of a single account with auto_rotate=false, and
-one that ends a pair's previous password while its ttl has over a minute left. Neither needs a
-confirmation if the integration is disabled, or one of its passwords no longer works.
+In two cases you must confirm the rotation with force=true or cas, because applications that
+still have the old password would lock the account. One is the first rotation of a single
+account that has auto_rotate=false. The other is a rotation that replaces a pair's previous
+password while its ttl has more than a minute left. You need no confirmation if the integration
+is disabled, or if one of its passwords no longer works.
 
     vault write -f oracle-financials/rotate/gl-prod
     vault write oracle-financials/rotate/gl-prod cas=3
@@ -102,8 +105,8 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 		Precondition: func(c account.Credential) error {
 			// The version may have changed since the snapshot.
 			if hasCAS && cas != c.Integration.CredentialVersion {
-				return usererror.New(usererror.CASMismatch, "cas no longer matches, because somebody wrote or rotated the integration at the same time: "+
-					"to see what changed, run `vault read MOUNT/integrations/%s`", req.name)
+				return usererror.New(usererror.CASMismatch, "cas no longer matches, because somebody wrote or rotated the integration at the "+
+					"same time. To see what changed, run `vault read MOUNT/integrations/%s`", req.name)
 			}
 			return nil
 		},
@@ -139,9 +142,8 @@ func (b *backend) cachedPasswordWarnings(s account.Snapshot) []string {
 	if !clock.Now().Before(servedUntil) {
 		return nil
 	}
-	return []string{fmt.Sprintf("this rotation ends a password that was served with a ttl until %s: "+
-		"let applications get the new one as soon as `vault read MOUNT/creds/%s` returns it, "+
-		"because their logins with the old password can lock the account", clock.Stamp(servedUntil), name)}
+	return []string{fmt.Sprintf("this rotation replaces a password that was served with a ttl until %s. Let applications get the new password as "+
+		"soon as `vault read MOUNT/creds/%s` returns it, because their logins with the old password can lock the account", clock.Stamp(servedUntil), name)}
 }
 
 // checkHasRotatablePassword returns an error if the integration has no password, or if it is not known which one is valid.
@@ -149,14 +151,14 @@ func checkHasRotatablePassword(s account.Snapshot) error {
 	name := s.Integration.Name
 	switch {
 	case s.TokenLoginKind() == account.LoginByClientSecret:
-		return usererror.New(usererror.NoPassword, "nothing was rotated: %s", regenerateAdvice(name))
+		return usererror.New(usererror.NoPassword, "nothing was rotated, because %s", regenerateAdvice(name))
 	case s.Integration.NoPassword:
 		return usererror.New(usererror.NoPassword,
-			"nothing was rotated, because this integration has no password: to replace its signer's key, run `vault write -f MOUNT/signers/%s/rotate`",
+			"nothing was rotated, because this integration has no password. To replace its signer's key, run `vault write -f MOUNT/signers/%s/rotate`",
 			s.Token.SignerName)
 	case s.Integration.Rotation.Phase == account.PhaseUnresolved:
-		return usererror.New(usererror.RotationOpen, "nothing was rotated, because the last rotation is unresolved: "+
-			"for the next step, run `vault read MOUNT/status/%s`", name)
+		return usererror.New(usererror.RotationOpen, "nothing was rotated, because the last rotation is unresolved. For the next step, run "+
+			"`vault read MOUNT/status/%s`", name)
 	}
 	return nil
 }
@@ -166,12 +168,12 @@ func checkHasRotatablePassword(s account.Snapshot) error {
 func checkNobodyHoldsPassword(s account.Snapshot, now time.Time) error {
 	switch {
 	case s.RotationEndsCopies(now):
-		return usererror.New(usererror.PasswordNeeded, "nothing was rotated, because auto_rotate is false, so applications may keep their own "+
-			"copy of the password, and would lock the account with it: when they all read Vault or are stopped, "+
-			"run `vault write MOUNT/rotate/%s force=true`", s.Integration.Name)
+		return usererror.New(usererror.PasswordNeeded, "nothing was rotated, because auto_rotate is false. Applications may keep their own copy "+
+			"of the password, and would lock the account with it. When all applications read Vault or are stopped, run `vault write "+
+			"MOUNT/rotate/%s force=true`", s.Integration.Name)
 	case s.RotationEndsCachedPassword(now):
-		return usererror.New(usererror.PasswordNeeded, "nothing was rotated, because applications may use the previous password, that of %s, "+
-			"until %s, and would lock that account with it: wait until then, or after a leak run `vault write MOUNT/rotate/%s force=true`",
+		return usererror.New(usererror.PasswordNeeded, "nothing was rotated, because applications may use the previous password of the pair, "+
+			"which belongs to %s, until %s. They would lock that account, so wait until then. After a leak, run `vault write MOUNT/rotate/%s force=true`",
 			s.Standby.Integration.Username, clock.Stamp(s.StandbyCachedUntil), s.Integration.Name)
 	}
 	return nil
@@ -183,12 +185,12 @@ func rotationRiskWarnings(s account.Snapshot) (warnings []string) {
 		warnings = append(warnings, "the last check of the account that becomes current showed that it "+wording.MissingAccessText(lacking))
 	}
 	if s.Frozen() {
-		warnings = append(warnings, "the policy "+s.Integration.Policy+" has frozen scheduled rotations, which does not stop a requested one: "+
-			"make sure that applications can take a new password now")
+		warnings = append(warnings, "the policy "+s.Integration.Policy+" has frozen scheduled rotations, but that does not stop a rotation "+
+			"that you request. Make sure that applications can take a new password now")
 	}
 	if s.Integration.NoAutoRotate {
-		warnings = append(warnings, "auto_rotate is false, so applications may keep a copy of the password, and lock the account with it "+
-			"after a rotation: give them the new one from `vault read MOUNT/creds/"+s.Integration.Name+"`")
+		warnings = append(warnings, "auto_rotate is false, so applications may keep a copy of the password, and lock the account with it after a "+
+			"rotation. Give them the new password from `vault read MOUNT/creds/"+s.Integration.Name+"`")
 	}
 	return warnings
 }
@@ -215,16 +217,16 @@ func (b *backend) addRotationOutcome(answer *logical.Response, name string, vers
 		if setButUntested {
 			why = "Oracle reported that it set the new password, but no login could test it"
 		}
-		why = wording.WithDetail(why, outcome.Detail)
+		why = failureWithDetail(why, outcome)
 
 		owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: name}
 		answer.AddWarning("not rotated: " + why + wording.RotationFailureAdvice(owner, outcome.Failure, snapshot.Integration.Directory))
 		if outcome.Denial != lockout.Allowed {
-			answer.AddWarning("no login was sent: " + wording.DenialText(lockout.Decision{Denial: outcome.Denial, Until: outcome.RetryAt}))
+			answer.AddWarning("no login was sent, because " + wording.DenialText(lockout.Decision{Denial: outcome.Denial, Until: outcome.RetryAt}))
 		}
 	case phase == account.PhaseIdle && sameVersion && len(snapshot.StandbyLacks()) > 0:
-		answer.AddWarning("not rotated, because the standby account " + wording.MissingAccessText(snapshot.StandbyLacks()) +
-			": it keeps its new password; to make it current all the same, rotate again")
+		answer.AddWarning("not rotated, because the standby account " + wording.MissingAccessText(snapshot.StandbyLacks()) + ". The standby " +
+			"account keeps its new password. To make that account current anyway, rotate again")
 	case phase != account.PhaseIdle || sameVersion:
 		answer.AddWarning("the rotation continues: to see its progress, run `vault read -field=rotation_phase MOUNT/status/" + name + "`")
 	}

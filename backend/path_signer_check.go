@@ -9,9 +9,9 @@ import (
 
 func pathSignerCheck(b *backend) *framework.Path {
 	return signerPath("check", b.signerCheck, "Test now whether the identity domain trusts the signer's key.", `
-The engine requests a token with the next key, and if that fails with the current one. After a
-refusal it tries other permitted users. As soon as the domain trusts the next key, the engine
-uses that key for all tokens.
+The engine requests a token with the next key, and if that request fails, with the current key.
+If the identity domain refuses the request, the engine tries other users that the signer allows.
+As soon as the domain trusts the next key, the engine uses that key for all tokens.
 
     vault write -f oracle-financials/signers/fin/check
 `)

@@ -10,8 +10,8 @@ import (
 
 func pathSignerRotate(b *backend) *framework.Path {
 	path := signerPath("rotate", b.signerRotate, "Create the signer's next key now.", `
-The current key stays in use until the identity domain trusts the next one. An existing next
-key stays, unless you add discard_next=true.
+The current key stays in use until the identity domain trusts the next key. If the signer
+already has a next key, the engine keeps that key, unless you add discard_next=true.
 
     vault write -f oracle-financials/signers/fin/rotate
     vault read oracle-financials/signers/fin/certificate
@@ -19,8 +19,9 @@ key stays, unless you add discard_next=true.
 `)
 
 	path.Fields["discard_next"] = &framework.FieldSchema{
-		Type:        framework.TypeBool,
-		Description: "Replace an existing next key, because it may have leaked with the current one (default false).",
+		Type: framework.TypeBool,
+		Description: "Replace the next key if there already is one. Use this if the next key may have leaked together with the current key " +
+			"(default false).",
 	}
 	return path
 }
@@ -37,8 +38,8 @@ func (b *backend) signerRotate(ctx context.Context, req request) (*logical.Respo
 
 	answer, err := b.signerRead(ctx, req)
 	if err == nil && discarded != "" {
-		answer.AddWarning(fmt.Sprintf("the key of the certificate %s was destroyed; "+
-			"if you have imported this certificate into Oracle, remove it at both places", discarded))
+		answer.AddWarning(fmt.Sprintf("the key of the certificate %s was destroyed. If you have imported this certificate into Oracle, remove it "+
+			"from the trusted partner certificates and from the application", discarded))
 	}
 	return answer, err
 }

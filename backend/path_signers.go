@@ -17,34 +17,35 @@ import (
 )
 
 // scopeSpacesHelp ends the description of each field that takes a scope.
-const scopeSpacesHelp = "The engine removes white space from it, except one space between two scopes, such as offline_access or " +
+const scopeSpacesHelp = "The engine removes white space from the value, but keeps one space before a further scope such as offline_access or " +
 	patch.ExpiryScope + "SECONDS."
 
 // signerSchema returns the schema of a signer read. A write accepts the same fields.
 func signerSchema() map[string]*framework.FieldSchema {
 	return map[string]*framework.FieldSchema{
-		"url": textField("URL of the identity domain. Changing it replaces the keys, so a new certificate must be imported. Required."),
-		"client_id": textField("ID of the confidential application in that domain that requests the tokens. " +
-			"You can add it later, because the application needs the signer's certificate first."),
+		"url": textField("URL of the identity domain. If you change the URL, the engine replaces the keys, and you must import a new " +
+			"certificate. Required."),
+		"client_id": textField("ID of the confidential application that requests the tokens from the identity domain. You can add the ID later, " +
+			"because the application needs the signer's certificate first."),
 		"scope":    textField("Scope that Oracle's console shows under Oracle Applications Cloud (Fusion). " + scopeSpacesHelp),
 		"audience": textField("Audience of the assertions (default " + patch.DefaultAudience + ")."),
 		"allowed_usernames": {
 			Type: framework.TypeCommaStringSlice,
-			Description: "The only users for whom the signer may request tokens. " +
-				"* matches any characters, but * alone is refused. Required, at most 100.",
+			Description: "The only users for whom the signer may request tokens. * matches any characters, and letter case is ignored. A pattern " +
+				"that is only * is refused. Required, with at most 100 entries.",
 		},
 		"allowed_server_hosts": {
 			Type: framework.TypeCommaStringSlice,
-			Description: "Hosts of the pods whose users are in this domain. " +
-				"Once a pod has accepted a token, the host of every other URL must be listed exactly, with its port unless that is 443. Required.",
+			Description: "Hosts of the pods whose users are in this domain. Letter case is ignored. Once one pod has accepted a token, you must " +
+				"list the host of every other pod exactly, including the port unless it is 443. Required.",
 		},
 		"allowed_integrations": allowedIntegrationsField(),
 		"token_ttl":            durationField("Lifetime of a token, 2m to 1h (default 15m)."),
 		"certificate_ttl":      durationField("Lifetime of a certificate (default 365d)."),
 		"durations":            durationsSummaryField(),
 		"renew_before":         durationField("How long before a certificate expires the engine creates the next key (default 30d)."),
-		"directory": textField("Name of an identity_domain directory of the same domain whose client may manage certificates. " +
-			"The engine then imports the next certificate and removes the old one itself."),
+		"directory": textField("Name of a directory of the type identity_domain. The directory must belong to the same domain, and its client " +
+			"must be allowed to manage certificates. The engine then imports the next certificate and removes the old certificate by itself."),
 		"ca_cert": textField("PEM certificates to trust for the domain in addition to the system's. At most 64 KiB."),
 		"timeout": durationField("Time limit for one request, 1s to 1m (default 30s)."),
 		"disabled": {
@@ -69,8 +70,8 @@ func signerSchema() map[string]*framework.FieldSchema {
 func pathSigners(b *backend) *framework.Path {
 	fields := signerSchema()
 	fields["name"] = nameField("signer")
-	fields["replace_user"] = replaceUserField("Confirm another url while integrations use the signer, which destroys its key")
-	fields["force"] = boolField("Confirm a write after which the signer no longer serves an integration that uses it (default false).")
+	fields["replace_user"] = replaceUserField("Confirm a change of url while integrations use the signer. The change destroys the signer's key")
+	fields["force"] = boolField("Confirm that the signer will no longer serve an integration that uses it (default false).")
 	write := func(verb, summary string) *framework.PathOperation {
 		return newOperation(b.signerWrite, primaryNode, verb, "signer", summary, responses("The signer.", signerSchema()))
 	}
@@ -88,17 +89,17 @@ func pathSigners(b *backend) *framework.Path {
 			logical.ReadOperation: newOperation(b.signerRead, activeNode, "read", "signer",
 				"Read a signer, its state and the next step, without its key.", responses("The signer.", signerSchema())),
 			logical.DeleteOperation: newOperation(b.signerDelete, primaryNode, "delete", "signer",
-				"Delete a signer that no integration uses, and destroy its keys. "+
-					"Its directory removes its certificates from the identity domain; a warning names those that you have to remove.",
+				"Delete a signer that no integration uses, and destroy its keys. If the signer has a directory, the engine removes the signer's "+
+					"certificates from the identity domain. A warning names the certificates that you have to remove yourself.",
 				emptyOrWarningResponses()),
 		},
 		HelpSynopsis: "A key with which the engine gets access tokens for integration users, without a password.",
 		HelpDescription: `
 A signer gets tokens through OAuth 2.0's JWT bearer grant. The engine creates the signer's key,
-which nobody can read. Once a year, a person or a directory's client must import its
-certificate into Oracle. Allow only administrators to write signers, because a signer can get
-tokens for every Fusion user that allowed_usernames matches. Give each pod its own signer,
-with another name. A write replaces each list that it sends.
+which nobody can read. Once a year, a person or a directory's client must import its certificate
+into Oracle. Allow only administrators to write signers, because a signer can get tokens for
+every Fusion user that allowed_usernames matches. Give each pod its own signer, under a
+different name. If a write contains a list, that list replaces the stored list.
 
     vault write oracle-financials/signers/fin url=https://idcs-0123.identity.oraclecloud.com \
         allowed_usernames='INT_*' allowed_server_hosts=abcd.fa.us2.oraclecloud.com
@@ -220,8 +221,8 @@ func signerUnservedWarnings(cache *store.Cache, name string) []string {
 	var warnings []string
 	if len(standbyExcluded) > 0 {
 		warnings = append(warnings,
-			"this signer does not allow the standby accounts of "+usererror.SomeOf(standbyExcluded)+", which need tokens after the next rotation: "+
-				"write the whole list allowed_usernames with them")
+			"this signer does not allow the standby accounts of "+usererror.SomeOf(standbyExcluded)+", which need tokens after the next "+
+				"rotation. Add these users to allowed_usernames, and write the whole list")
 	}
 	if len(excluded) > 0 {
 		warnings = append(warnings,
@@ -229,7 +230,8 @@ func signerUnservedWarnings(cache *store.Cache, name string) []string {
 	}
 	if len(excludedWithPassword) > 0 {
 		warnings = append(warnings,
-			"creds/ still serves the passwords of "+usererror.SomeOf(excludedWithPassword)+": to stop those too, deactivate the users in Oracle")
+			"creds/ still serves the passwords of "+usererror.SomeOf(excludedWithPassword)+". To stop those passwords too, deactivate the "+
+				"users in Oracle")
 	}
 	return warnings
 }

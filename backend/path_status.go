@@ -13,8 +13,8 @@ import (
 
 func pathStatus(b *backend) *framework.Path {
 	path := readPath(nounStatus, "status", "Read the state of an integration, without any secret.", statusSchema(), b.statusRead, `
-Returns the last known state and its reason. The field message says what is wrong and what to
-do, and action holds the command for it. Reading the status sends nothing to Oracle.
+This path returns the last known state and its reason. The field message says what is wrong and
+what to do, and action holds the command to run. Reading the status sends nothing to Oracle.
 
 Two fields count failures. refused_logins counts failed logins, which can lock the account.
 consecutive_failures counts checks that got no usable response, as during an outage. A rejected

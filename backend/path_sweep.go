@@ -46,8 +46,8 @@ func pathSweep(b *backend) *framework.Path {
 		HelpSynopsis: "Run every due check and rotation now.",
 		HelpDescription: `
 The engine runs due checks and rotations on its own schedule. A write to this path joins the
-running sweep, or starts one. An external scheduler can call it as often as you like, because
-integrations that are not due are skipped.
+running sweep, or starts one. An external scheduler can call this path as often as you like,
+because integrations that are not due are skipped.
 
     vault write -f oracle-financials/sweep
     vault write oracle-financials/sweep dry_run=true

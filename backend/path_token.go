@@ -34,7 +34,7 @@ func pathToken(b *backend) *framework.Path {
 		"ttl": {
 			Type:        framework.TypeInt64,
 			Required:    true,
-			Description: "Seconds until the application should read again: two thirds of the token's remaining lifetime.",
+			Description: "Seconds until the application should read a token again. This is two thirds of the token's remaining lifetime.",
 		},
 		"rotation_period": {Type: framework.TypeInt64, Required: true, Description: "Lifetime of a token, in seconds."},
 		"username":        {Type: framework.TypeString, Required: true, Description: "User for whom the token was issued."},
@@ -44,13 +44,13 @@ func pathToken(b *backend) *framework.Path {
 		"retry_attempts": {
 			Type:        framework.TypeInt,
 			Required:    true,
-			Description: "How often to repeat a request after a temporary failure. Never repeat it after a 401.",
+			Description: "How many times to retry a request after a temporary failure. Never retry after a 401.",
 		},
 		"modules": {Type: framework.TypeStringSlice, Required: true, Description: "The selected finance modules, or none."},
 	}, b.tokenRead, `
-Applications send it as 'Authorization: Bearer TOKEN'. It has no lease, because a token cannot
-be revoked and expires by itself. Reading again returns the same token while it has enough
-lifetime left.
+Applications send the token as 'Authorization: Bearer TOKEN'. The token has no lease, because it
+cannot be revoked and expires by itself. Reading again returns the same token while it has
+enough lifetime left.
 
     vault read oracle-financials/token/gl-prod
     vault read -field=token oracle-financials/token/gl-prod
@@ -60,8 +60,8 @@ lifetime left.
 	path.Fields["min_ttl"] = &framework.FieldSchema{
 		Type:  framework.TypeDurationSecond,
 		Query: true,
-		Description: "Minimum remaining lifetime of the token, up to 1h (default 1m). " +
-			"If tokens live shorter or the identity domain is down, the engine returns one with less, and a warning.",
+		Description: "Minimum remaining lifetime of the token, up to 1h (default 1m). If new tokens have a shorter lifetime, or the identity " +
+			"domain is down, the engine returns a token with less time left, and a warning.",
 	}
 	return path
 }
@@ -137,7 +137,7 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 func minTTLAdvice(signer string, minTTL, lifetime time.Duration) string {
 	switch {
 	case minTTL < lifetime:
-		return "read again later, because the engine has no newer one now"
+		return "read again later, because the engine has no newer token now"
 	case lifetime >= patch.MaxTokenTTL, signer == "":
 		return fmt.Sprintf("tokens live %s, so ask for less", clock.Span(lifetime))
 	}
@@ -161,7 +161,7 @@ func tokenLifetime(signer string, requested, granted time.Duration) (time.Durati
 
 	nearest := min(max(granted.Round(time.Minute), patch.MinTokenTTL), patch.MaxTokenTTL)
 	return granted, []string{fmt.Sprintf(
-		"the identity domain issues tokens for %s, although token_ttl is %s: "+
-			"run `vault patch MOUNT/signers/%s token_ttl=%s`, or end the signer's scope with a space and urn:opc:resource:expiry=%d",
+		"the identity domain issues tokens for %s, although token_ttl is %s. Run `vault patch MOUNT/signers/%s token_ttl=%s`, or end the "+
+			"signer's scope with a space and urn:opc:resource:expiry=%d",
 		clock.Span(granted.Round(time.Second)), clock.Span(requested), signer, clock.Span(nearest), seconds(requested))}
 }

@@ -64,10 +64,12 @@ func capNewPolicyMaxAge(p *account.Policy, lifetime time.Duration) []string {
 	shorter.PasswordMaxAge = lifetime
 	if shorter.Validate() != nil {
 		return []string{fmt.Sprintf("password_max_age is %s, because the %s of the policy default is too short for this expiry_warning or "+
-			"rotate_before_expiry: if passwords last only %[2]s, they expire unannounced, so shorten that field and send password_max_age",
+			"rotate_before_expiry. If your passwords last only %[2]s, they will expire without a warning. In that case, shorten expiry_warning "+
+			"or rotate_before_expiry, and send password_max_age",
 			clock.Span(p.PasswordMaxAge), clock.Span(lifetime))}
 	}
 
 	*p = shorter
-	return []string{"password_max_age is " + clock.Span(lifetime) + ", as in the policy default, whose later changes it does not follow"}
+	return []string{"password_max_age is " + clock.Span(lifetime) + ", as in the policy default. Later changes to the default policy do not " +
+		"affect this policy"}
 }

@@ -38,11 +38,11 @@ func unrotatedWarnings(cache *store.Cache, policy string) (warnings []string) {
 			warnings = append(warnings, "the schedule does not rotate "+usererror.SomeOf(names)+", because "+advice+", run `"+command+"`")
 		}
 	}
-	warn(noDirectory, "the engine needs a directory to set a password: when you have created one",
+	warn(noDirectory, "the engine needs a directory to set a password. When you have created a directory",
 		shell.AnyMount.Patch("integrations/"+soleNameOrPlaceholder(noDirectory), "directory=DIRECTORY"))
-	warn(forbidden, "the directory may not set the password: to see why", shell.AnyMount.Read("status/"+soleNameOrPlaceholder(forbidden)))
+	warn(forbidden, "the directory may not set the password. To see why", shell.AnyMount.Read("status/"+soleNameOrPlaceholder(forbidden)))
 	if !rotatesAny {
-		warn(turnedOff, "auto_rotate is false: when all applications read the password from Vault",
+		warn(turnedOff, "auto_rotate is false. When all applications read the password from Vault",
 			shell.AnyMount.Patch("integrations/"+soleNameOrPlaceholder(turnedOff), "auto_rotate=true"))
 	}
 	return warnings
@@ -96,7 +96,7 @@ func ineffectiveScheduleWarnings(cache *store.Cache, policy string, next account
 	case 1:
 		return []string{first}
 	}
-	return []string{first + "; the status of " + usererror.SomeOf(names[1:]) + " has such a warning too"}
+	return []string{first + ". The status of " + usererror.SomeOf(names[1:]) + " has such a warning too"}
 }
 
 // rotationsMadeDue returns the integrations whose rotation is not due under the named policy, but would be due at once if next replaced it.

@@ -95,12 +95,12 @@ func postponedExpiryWarnings(before map[storedPasswordIdentity]time.Time, after 
 		return nil
 	}
 
-	warning := "this postpones the expiry for " + usererror.SomeOf(users) + " without a new password: that of " + users[0] +
-		" was to expire on " + clock.Stamp(before[storedPasswordKeyOf(first)]) + ", and now " + expiresText(first)
+	warning := "this postpones the expiry for " + usererror.SomeOf(users) + " without a new password. The password of " + users[0] + " was to " +
+		"expire on " + clock.Stamp(before[storedPasswordKeyOf(first)]) + ", and now " + expiresText(first)
 	if first.ExpiryAndLockRules().MaxAgeFromDirectory {
 		return []string{warning + ", as the identity domain shows"}
 	}
-	return []string{warning + "; unless Oracle agrees, correct the policy's password_max_age, or password_set_time"}
+	return []string{warning + ". Unless Oracle really expires the password that late, correct the policy's password_max_age, or password_set_time"}
 }
 
 func expiresText(s account.Snapshot) string {

@@ -166,7 +166,7 @@ func TestReleaseSendsNoLoginIfDirectoryShowsLock(t *testing.T) {
 	m.Sim.Pod().ResetLogs()
 	answer := m.Put("reconcile/gl", map[string]any{"action": "release"})
 	mounttest.AssertFields(t, "locked", answer.Data, map[string]any{"state": "locked"})
-	if text := strings.Join(answer.Warnings, " "); !strings.Contains(text, "no login was sent: the directory shows that the account is locked") {
+	if text := strings.Join(answer.Warnings, " "); !strings.Contains(text, "no login was sent, because the directory shows that the account is locked") {
 		t.Errorf("it warns %q", text)
 	}
 	m.AssertLogins(0)

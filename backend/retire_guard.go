@@ -13,7 +13,7 @@ import (
 // the engine would take a person's read for that of an application.
 
 // repeatWithForce ends each of those errors.
-const repeatWithForce = "repeat this command for that name with force=true, or the agent's with --force"
+const repeatWithForce = "run this command again for this integration with force=true (in the agent, with --force)"
 
 // checkPasswordUnneeded returns an error unless the reads show that the password can be removed from Vault and, if endsCopies is set,
 // replaced in Oracle. The readers are those of the password within account.UsageWindow.
@@ -23,20 +23,20 @@ func checkPasswordUnneeded(s account.Snapshot, readers []string, endsCopies bool
 
 	switch {
 	case stored && len(readers) > 0:
-		return usererror.New(usererror.PasswordNeeded, "the password is kept, because it has had readers in the last 35 days (%s): "+
-			"let them read token/%s instead; when none needs the password any more, "+repeatWithForce, usererror.SomeOf(readers), name)
+		return usererror.New(usererror.PasswordNeeded, "the password is kept, because it has had readers in the last 35 days (%s). Let them read "+
+			"token/%s instead. When no application needs the password any more, "+repeatWithForce, usererror.SomeOf(readers), name)
 
 	case stored && !s.TokensInUse(now):
-		return usererror.New(usererror.PasswordNeeded, "the password is kept, because no token was read in the last 35 days, so applications "+
-			"may still send their own copy: let them read tokens; if you know that none needs the password, "+repeatWithForce)
+		return usererror.New(usererror.PasswordNeeded, "the password is kept, because no token was read in the last 35 days, so applications may "+
+			"still send their own copy. Let them read tokens. If you know that no application needs the password, "+repeatWithForce)
 
 	case !endsCopies || s.MoveProved(now):
 		return nil
 
 	case stored:
-		return usererror.New(usererror.PasswordNeeded, "nothing changed, because the move to tokens is not proved, and an application with "+
-			"its own copy of the password would lock the account: remove the password from Vault with `vault write -f MOUNT/retire/%s`, "+
-			"and invalidate it %s; if you know that no application has a copy, "+repeatWithForce, name, whenProvedText(s, now))
+		return usererror.New(usererror.PasswordNeeded, "nothing changed, because the move to tokens is not proved yet. An application with its "+
+			"own copy of the password would lock the account. Remove the password from Vault with `vault write -f MOUNT/retire/%s`, and "+
+			"invalidate the password %s. If you know that no application has a copy, "+repeatWithForce, name, whenProvedText(s, now))
 	}
 
 	who := "an application with its own copy"
@@ -44,7 +44,7 @@ func checkPasswordUnneeded(s account.Snapshot, readers []string, endsCopies bool
 		who = "its recent readers (" + usererror.SomeOf(readers) + ") or " + who
 	}
 	return usererror.New(usererror.PasswordNeeded, "the removed password is not invalidated, because the move to tokens is not proved, and %s "+
-		"could lock the account: invalidate it %s; if you know that no application sends it, "+repeatWithForce, who, whenProvedText(s, now))
+		"could lock the account. Invalidate the password %s. If you know that no application sends it, "+repeatWithForce, who, whenProvedText(s, now))
 }
 
 // whenProvedText returns the words that say from when the move to tokens will be proved.

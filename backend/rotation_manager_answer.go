@@ -26,24 +26,24 @@ func managerWarning(registers bool, err error) string {
 	absent := code == codes.Unimplemented || strings.Contains(err.Error(), communityEditionErrorText)
 	unanswered := code == codes.DeadlineExceeded || strings.Contains(err.Error(), context.DeadlineExceeded.Error())
 
-	const ownSchedule = "the engine's own schedule rotates the passwords anyway"
-	const harmless = "its calls rotate only passwords that are due, so they do no harm"
+	const ownSchedule = "The engine's own schedule rotates the passwords anyway"
+	const harmless = "That job rotates only passwords that are due, so it does no harm"
 	switch {
 	case absent && registers:
-		return "Vault's rotation manager accepts no jobs from this plugin, so the schedule is not registered there: " +
-			ownSchedule + ", so you need not do anything"
+		return "Vault's rotation manager accepts no jobs from this plugin, so the schedule is not registered there. " + ownSchedule + ", so you " +
+			"need not do anything"
 	case absent:
 		return "" // without a rotation manager, there is no job to deregister
 	case unanswered && registers:
-		return fmt.Sprintf("Vault's rotation manager did not respond within %d seconds, so the schedule may not be registered there: %s; "+
-			"to try again, write the schedule again", seconds(managerTimeout), ownSchedule)
+		return fmt.Sprintf("Vault's rotation manager did not respond within %d seconds, so the schedule may not be registered there. %s. To try "+
+			"again, write the schedule again", seconds(managerTimeout), ownSchedule)
 	case unanswered:
-		return fmt.Sprintf("Vault's rotation manager did not respond within %d seconds, so it may still have a job for this policy: %s",
+		return fmt.Sprintf("Vault's rotation manager did not respond within %d seconds, so it may still have a job for this policy. %s",
 			seconds(managerTimeout), harmless)
 	case registers:
-		return fmt.Sprintf("Vault's rotation manager refused the schedule (%s): %s; to try again, write the schedule again",
+		return fmt.Sprintf("Vault's rotation manager refused the schedule (%s). %s. To try again, write the schedule again",
 			status.Convert(err).Message(), ownSchedule)
 	}
 
-	return fmt.Sprintf("Vault's rotation manager did not delete its job for this policy (%s): %s", status.Convert(err).Message(), harmless)
+	return fmt.Sprintf("Vault's rotation manager did not delete its job for this policy (%s). %s", status.Convert(err).Message(), harmless)
 }

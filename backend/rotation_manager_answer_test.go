@@ -59,7 +59,7 @@ func TestManagerErrorIsClassifiedByCodeAndText(t *testing.T) {
 			if !strings.Contains(warning, want) || (want == "") != (warning == "") {
 				t.Errorf("%s: warned with %q, want %q in it", name, warning, want)
 			}
-			if registers && warning != "" && !strings.Contains(warning, "the engine's own schedule rotates") {
+			if registers && warning != "" && !strings.Contains(warning, "The engine's own schedule rotates") {
 				t.Errorf("%s: %q does not say who rotates", name, warning)
 			}
 			if strings.Contains(warning, "rpc error") {

@@ -15,8 +15,8 @@ var quotedSecretRegexp = regexp.MustCompile(`^\s*["'“”„‘’].+["'“”�
 
 // quotedSecretAdvice returns the advice for a secret in quotation marks in the named field.
 func quotedSecretAdvice(field string) string {
-	return field + " begins and ends with quotation marks, which the engine takes as part of it: " +
-		"if they come from a file or a shell, send it again without them"
+	return field + " begins and ends with quotation marks, which the engine takes as part of the value. If they come from a file or a shell, " +
+		"send the value again without them"
 }
 
 // withQuotedSecretWarning adds a warning for each secret in quotation marks if the write skipped the login that would test the secret, because of

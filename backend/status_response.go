@@ -90,8 +90,8 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 	return data
 }
 
-const unsafeReplicasWarning = "in the last day, more than three proxies or clients sent this password at the same time, so they can lock " +
-	"the account when it expires or changes: give the integration a signer, so that they use tokens"
+const unsafeReplicasWarning = "in the last day, more than three proxies or clients sent this password at the same time, so they can lock the " +
+	"account when it expires or changes. Give the integration a signer, so that they use tokens"
 
 // addMoveToTokens adds the fields that say how far applications have moved from the password to tokens.
 func addMoveToTokens(data map[string]any, s account.Snapshot, now time.Time) {

@@ -24,8 +24,8 @@ func checkNoIgnoredFields(path *framework.Path, req *logical.Request) error {
 	for name, value := range req.Data {
 		harmless := name == "force" || (name == "dry_run" && fmt.Sprint(value) == "false")
 		if req.Operation == logical.DeleteOperation && !harmless {
-			return usererror.New(usererror.UnknownField, "%s; nothing was deleted, because a deletion has no dry run and "+
-				"takes no field but force: omit the others", unknownFieldText([]string{name}))
+			return usererror.New(usererror.UnknownField, "%s. Nothing was deleted, because a deletion has no dry run and takes no field but "+
+				"force. Omit the other fields", unknownFieldText([]string{name}))
 		}
 	}
 	return nil
@@ -37,8 +37,8 @@ func checkNoIgnoredFields(path *framework.Path, req *logical.Request) error {
 // harmless name. For any other it lists the request's valid names, and the caller finds the unknown one by elimination.
 func checkFieldNames(path *framework.Path, sent map[string]any) error {
 	if isJSONParsedAsForm(sent) {
-		return usererror.BadRequest("the body is JSON, but was read as a form, because there is text before its first brace: " +
-			"remove that text, save the file as UTF-8 without a byte-order mark, and send it again")
+		return usererror.BadRequest("the body is JSON, but was read as a form, because there is text before its first brace. Remove that text, " +
+			"save the file as UTF-8 without a byte-order mark, and send it again")
 	}
 
 	var valid, unknown []string

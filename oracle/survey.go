@@ -28,11 +28,11 @@ type ModuleResult string
 
 // The values of a ModuleResult.
 const (
-	Accessible    ModuleResult = "accessible" // it returned a row
-	Empty         ModuleResult = "empty"      // it returned no row, because there is none or data access is missing
-	NoPrivilege   ModuleResult = "forbidden"  // it returns 403, because the privilege is missing
-	Missing       ModuleResult = "not_found"  // none of its resources exists on this pod
-	ModuleInError ModuleResult = "error"      // it gave another response, or none
+	Accessible    ModuleResult = "accessible" // the module returned a row
+	Empty         ModuleResult = "empty"      // the module returned no row, because it has none or the user lacks data access
+	NoPrivilege   ModuleResult = "forbidden"  // the module returned 403, because the user lacks the privilege
+	Missing       ModuleResult = "not_found"  // none of the module's resources exists on this pod
+	ModuleInError ModuleResult = "error"      // the module gave another response, or no response
 )
 
 // A Finding is the result of reading one module. It is stored as JSON. A new field needs omitempty, but no new storage version.

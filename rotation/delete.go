@@ -28,8 +28,8 @@ func (w *Writer) DeleteDirectory(ctx context.Context, name string, force bool) e
 		}
 		if cached.Entry.Rotation.Phase() != account.PhaseIdle && !force {
 			return usererror.New(usererror.RotationOpen,
-				"a rotation of the directory's own password is not finished: for the next step, run `vault read MOUNT/directories/%s`; "+
-					"to delete every password that may be valid, run `vault delete MOUNT/directories/%[1]s force=true`", name)
+				"a rotation of the directory's own password is not finished. For the next step, run `vault read MOUNT/directories/%s`. To delete "+
+					"every password that may be valid, run `vault delete MOUNT/directories/%[1]s force=true`", name)
 		}
 		if cached.Entry.HoldsGeneratedPassword() && !force {
 			return errHoldsGeneratedPassword(store.DirectoryRef(name), cached.Entry)
@@ -64,9 +64,8 @@ func (w *Writer) DeleteIntegration(ctx context.Context, name string, force bool)
 			return errMayBeReadableAgain(store.IntegrationRef(name))
 		}
 		if phase := entry.Rotation.Phase(); found && phase != account.PhaseIdle && !force {
-			return usererror.New(usererror.RotationOpen, "a rotation is not finished (rotation_phase %s): "+
-				"for the next step, run `vault read MOUNT/status/%s`; "+
-				"to delete every password that may be valid, run `vault delete MOUNT/integrations/%[2]s force=true`", phase, name)
+			return usererror.New(usererror.RotationOpen, "a rotation is not finished (rotation_phase %s). For the next step, run `vault read "+
+				"MOUNT/status/%s`. To delete every password that may be valid, run `vault delete MOUNT/integrations/%[2]s force=true`", phase, name)
 		}
 		if entry.HoldsGeneratedPassword() && !force {
 			return errHoldsGeneratedPassword(store.IntegrationRef(name), entry)
@@ -89,14 +88,14 @@ func (w *Writer) DeleteIntegration(ctx context.Context, name string, force bool)
 // errHoldsGeneratedPassword returns the error for a deletion that lacks force. It names the pod, because the entry may be the wrong one.
 func errHoldsGeneratedPassword(ref store.Reference, entry store.Entry) error {
 	return usererror.New(usererror.PasswordNeeded, "nothing was deleted, because this %s holds the only copy of a password that the engine "+
-		"generated, which %s may still accept: if nothing needs it any more, run `vault delete MOUNT/%s force=true`",
+		"generated, which %s may still accept. If nothing needs that password any more, run `vault delete MOUNT/%s force=true`",
 		ref.Noun(), oracle.Host(entry.Endpoint().URL), ref.Path())
 }
 
 // errMayBeReadableAgain returns the error for a deletion that lacks force, while it is not known whether the entry is damaged.
 func errMayBeReadableAgain(ref store.Reference) error {
-	return usererror.New(usererror.PasswordNeeded, "nothing was deleted, because storage may read this %s again, and it may hold the only copy "+
-		"of a password: wait ten minutes, or run `vault delete MOUNT/%s force=true`", ref.Noun(), ref.Path())
+	return usererror.New(usererror.PasswordNeeded, "nothing was deleted, because this %s may become readable again, and may hold the only copy "+
+		"of a password. Wait ten minutes, or run `vault delete MOUNT/%s force=true`", ref.Noun(), ref.Path())
 }
 
 // deleteUnusedLedger deletes an account's login ledger if no entry uses the account and the ledger lists no failed logins.

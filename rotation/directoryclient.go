@@ -38,7 +38,8 @@ var (
 	// errAnotherDirectory means that the directory was deleted and created again during a check.
 	errAnotherDirectory = errors.New("the directory was replaced by another one meanwhile")
 	// errDirectoryRotating cancels a directory's login because an unfinished rotation may have replaced its password.
-	errDirectoryRotating = errors.New("a rotation of the directory's own password is not finished: name the valid password with its reconcile path")
+	errDirectoryRotating = errors.New("a rotation of the directory's own password is not finished: name the valid password with the directory's " +
+		"reconcile path")
 	// errDirectoryHeld means that the guard denied the directory's own login.
 	errDirectoryHeld = errors.New("the lockout guard holds the directory's own login: read the directory for the next step")
 )

@@ -33,7 +33,7 @@ func (e *Engine) CheckPasswordResettable(name string) error {
 	switch s := e.cache.SnapshotWithoutCheckResults(name, entry); {
 	case s.Integration.Directory == "" && entry.Client != nil:
 		// Do not advise adding a directory: the engine never resets a user that a client secret has replaced.
-		return usererror.BadRequest("the engine cannot end the logins that this client secret has replaced: end them in Oracle, "+
+		return usererror.BadRequest("the engine cannot invalidate the logins that this client secret has replaced. Invalidate them in Oracle, "+
 			"then run `vault patch MOUNT/integrations/%s forget_former_users=USER`", name)
 	case s.Integration.Directory == "":
 		return usererror.BadRequest("invalidate needs a directory: add one with `vault patch MOUNT/integrations/%s directory=DIRECTORY`, "+
@@ -41,7 +41,7 @@ func (e *Engine) CheckPasswordResettable(name string) error {
 	case s.Integration.DirectoryPermissionError() != nil:
 		return usererror.New(usererror.NotPermitted, "directory: %v", s.Integration.DirectoryPermissionError())
 	case s.Integration.Rotation.UserSharedWithDirectory:
-		return usererror.New(usererror.InUse, "a directory logs in with this user's password: give it another user first")
+		return usererror.New(usererror.InUse, "a directory logs in with this user's password: give that directory another user first")
 	}
 
 	return nil
@@ -81,7 +81,7 @@ func (e *Engine) LookUpResetUsers(ctx context.Context, name string, o PasswordRe
 }
 
 var errStillInvalidating = usererror.New(usererror.RotationOpen,
-	"the invalidation has not finished, so old passwords may still log in: repeat the command in a few minutes")
+	"the invalidation has not finished, so old passwords may still log in. Run the command again in a few minutes")
 
 // ResetUnheldPasswords invalidates the passwords that Vault does not hold: the password of an integration with only tokens, and the
 // passwords of its former users. For each user it sets a random password, proves it by one login, and discards it. No application needs

@@ -27,7 +27,7 @@ func (v *Verifier) loadAndRepairLedger(ctx context.Context, user account.ID) (lo
 	if ledger.HasFutureTimestamps(now) {
 		ledger = ledger.WithFutureTimesClamped(now)
 		if err := v.store.StoreLedger(ctx, user, ledger); err != nil {
-			return lockout.Ledger{}, fmt.Errorf("correct the login ledger: %w", err)
+			return lockout.Ledger{}, fmt.Errorf("correct the count of failed logins: %w", err)
 		}
 	}
 	return ledger, nil
@@ -40,7 +40,7 @@ func (v *Verifier) updateLedgerWithLockHeld(ctx context.Context, user account.ID
 		return err
 	}
 	if err := v.store.StoreLedger(ctx, user, change(ledger)); err != nil {
-		return fmt.Errorf("note on the login ledger what was asked: %w", err)
+		return fmt.Errorf("record the request with the count of failed logins: %w", err)
 	}
 	return nil
 }
@@ -75,7 +75,7 @@ func (v *Verifier) RecordUnverifiedPassword(ctx context.Context, user account.ID
 		return true, nil
 	}
 	if err := v.store.StoreLedger(ctx, user, ledger.AfterPasswordWrite(fingerprint, policy.Limits, now)); err != nil {
-		return false, fmt.Errorf("note the new password on the login ledger: %w", err)
+		return false, fmt.Errorf("record the new password with the count of failed logins: %w", err)
 	}
 	return !refusedRecently, nil
 }
@@ -135,7 +135,7 @@ func (v *Verifier) DeleteLedgerIfEmpty(ctx context.Context, user account.ID) err
 		return nil
 	}
 	if err := v.store.DeleteLedger(ctx, user); err != nil {
-		return fmt.Errorf("delete an empty login ledger: %w", err)
+		return fmt.Errorf("delete an empty count of failed logins: %w", err)
 	}
 
 	return nil

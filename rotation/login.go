@@ -185,7 +185,7 @@ func (v *Verifier) login(ctx context.Context, user account.ID, a Attempt, verifi
 		SendDeadline:     clock.Wall(deadline),
 	}
 	if err := v.store.StoreLedger(ctx, user, verification.Ledger.WithCharge(charge)); err != nil {
-		return fmt.Errorf("charge the login before it is sent: %w", err)
+		return fmt.Errorf("record the login before it is sent: %w", err)
 	}
 	if err := a.takePermitAndRunHook(ctx); err != nil { // nothing was sent, so refund the charge
 		_, storeErr := v.storeOutcome(ctx, user, a, charge, oracle.SurveyResult{Login: oracle.LoginUnproved}, false)
@@ -251,7 +251,7 @@ func (v *Verifier) storeOutcome(
 	v.store.DetectAuditGapFromLogin(ctx, user, a.Fingerprint, f.Login)
 	stored, err := v.store.LoadLedger(saveCtx, user)
 	if err != nil {
-		return lockout.Ledger{}, fmt.Errorf("read the login ledger to store an outcome: %w", err)
+		return lockout.Ledger{}, fmt.Errorf("read the count of failed logins to store an outcome: %w", err)
 	}
 
 	now := clock.Now()
@@ -350,7 +350,7 @@ func (v *Verifier) VerifyToken(
 		SendDeadline:  clock.Wall(deadline),
 	}
 	if err := v.store.StoreLedger(ctx, user, ledger.WithCharge(charge)); err != nil {
-		return oracle.SurveyResult{}, lockout.Decision{}, fmt.Errorf("charge the token before it is sent: %w", err)
+		return oracle.SurveyResult{}, lockout.Decision{}, fmt.Errorf("record the token before it is sent: %w", err)
 	}
 
 	findings := survey(ctx)

@@ -55,7 +55,7 @@ func (v *Verifier) Observe(ctx context.Context, user account.ID, a Attempt) erro
 func (v *Verifier) lookUpBeforeLogin(ctx context.Context, user account.ID, a Attempt, stored lockout.Ledger) (ledger lockout.Ledger, answered bool, err error) {
 	if !v.store.RecentWriteProvesActive() {
 		if err := v.store.StoreLedger(ctx, user, stored); err != nil {
-			return stored, false, fmt.Errorf("note on the login ledger that the directory is asked: %w", err)
+			return stored, false, fmt.Errorf("record that the directory is being asked: %w", err)
 		}
 	}
 	return v.lookUpAndReloadLedger(ctx, user, a, a.withoutStaleObservation(stored), nil)
@@ -75,7 +75,7 @@ func (v *Verifier) lookUpAfterLogin(
 
 func (v *Verifier) saveObservation(ctx context.Context, user account.ID, ledger lockout.Ledger) error {
 	if err := v.store.StoreLedger(ctx, user, ledger); err != nil {
-		return fmt.Errorf("note what the directory said on the login ledger: %w", err)
+		return fmt.Errorf("record the directory's response: %w", err)
 	}
 	return nil
 }

@@ -94,7 +94,7 @@ func (w *Writer) pingTarget(ctx context.Context, move store.MoveApproval, ref st
 		return nil
 	}
 
-	return usererror.New(usererror.Unreachable, "nothing was stored: %s Then repeat the move.",
+	return usererror.New(usererror.Unreachable, "nothing was stored, because %s Then repeat the move.",
 		wording.PodUnreachableMessage(oracle.SurveyResult{Login: oracle.LoginUnproved, Cause: answer}, target.URL))
 }
 
@@ -209,7 +209,7 @@ func (w *Writer) checkMoveLoginAllowed(move store.MoveApproval, ref store.Refere
 	if ref.Kind == store.KindDirectory {
 		owner.Kind = account.OwnerDirectory
 	}
-	return usererror.LoginDenied(decision.Denial, "no login would be sent: %s", wording.DenialTextFor(owner, decision, ""))
+	return usererror.LoginDenied(decision.Denial, "no login would be sent, because %s", wording.DenialTextFor(owner, decision, ""))
 }
 
 // entryOf returns the cached integration or directory.

@@ -348,7 +348,8 @@ func (e *Engine) ReleaseDirectoryClient(ctx context.Context, name string) error 
 	}
 	if decision.Denial != lockout.Allowed {
 		owner := account.PasswordOwner{Kind: account.OwnerDirectory, Name: name}
-		return usererror.LoginDenied(decision.Denial, "nothing changed and no login was sent: %s", wording.DenialTextFor(owner, decision, account.SideCurrent))
+		return usererror.LoginDenied(decision.Denial, "nothing changed and no "+
+			"login was sent, because %s", wording.DenialTextFor(owner, decision, account.SideCurrent))
 	}
 
 	if err := e.store.SaveHealth(ctx, directory, look, clock.Now()); err != nil {
@@ -357,7 +358,7 @@ func (e *Engine) ReleaseDirectoryClient(ctx context.Context, name string) error 
 	if look.Login != oracle.LoginRefused {
 		return nil
 	}
-	return usererror.New(usererror.LoginRefused, "nothing changed, because Oracle rejected client_id and client_secret (%s): "+
-		"create a new client secret in the identity domain, and run `vault patch MOUNT/directories/%s client_secret=@FILE`",
+	return usererror.New(usererror.LoginRefused, "nothing changed, because Oracle rejected client_id and client_secret (%s). Create a new client "+
+		"secret in the identity domain, and run `vault patch MOUNT/directories/%s client_secret=@FILE`",
 		account.AnswerText(look.Answer), name)
 }

@@ -362,7 +362,7 @@ func TestSettlingIsRetriedDuringLock(t *testing.T) {
 		synctest.Wait()
 
 		warnings := strings.Join(f.write("rotate/gl", nil).Warnings, " ")
-		if !strings.Contains(warnings, "no login was sent: the directory shows that the account is locked") {
+		if !strings.Contains(warnings, "no login was sent, because the directory shows that the account is locked") {
 			t.Errorf("rotate warned %q", warnings)
 		}
 	})

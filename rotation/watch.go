@@ -82,12 +82,12 @@ func (w *Writer) lookUpWatched(ctx context.Context, p plannedWrite) error {
 			cause = usererror.Cause(err)
 		}
 		return usererror.ThrottledIf(look.Answer.Throttled(), usererror.New(usererror.Unreachable,
-			"nothing was stored, because the identity domain gave no answer about %s (%s): for the next step, run `vault read MOUNT/directories/%s`",
+			"nothing was stored, because the identity domain gave no usable response about %s (%s). For the next step, run `vault read MOUNT/directories/%s`",
 			user, cause, p.Entry.Directory))
 
 	case look.Status.Found == oracle.No && !p.IsPodMove:
-		return usererror.BadRequest("nothing was stored, because the identity domain of the directory %s does not know %s: "+
-			"send username as Fusion spells it, and the directory of its pod", p.Entry.Directory, user)
+		return usererror.BadRequest("nothing was stored, because the identity domain of the directory %s does not know %s. Send username as "+
+			"Fusion spells it, and name the directory of the user's pod", p.Entry.Directory, user)
 	}
 
 	attempt := w.directories.lookupAttempt(s.Integration, s.Policy)

@@ -210,5 +210,5 @@ func (w *Writer) claimAccounts(options patch.Options, entry store.IntegrationEnt
 // errAccountTaken returns the error for an account that another integration uses. Sharing an account is refused because the integrations
 // would use up each other's login budget.
 func errAccountTaken(owner string) error {
-	return usererror.New(usererror.UserTaken, "integration %q already has this user on this pod: change that one, or use another user", owner)
+	return usererror.New(usererror.UserTaken, "integration %q already has this user on this pod: change that integration, or use another user", owner)
 }

@@ -36,7 +36,8 @@ func (w *Writer) detectReusedClientSecret(ctx context.Context, p patch.Integrati
 	// A repeated run of a deployment script may send an old secret, which has been regenerated in Oracle since.
 	change.RestoresOldClientSecret = old.ID != ""
 	if change.RestoresOldClientSecret && !p.Verify && change.Entry.Disabled {
-		change.Warnings = append(change.Warnings, "this is an earlier client secret: unless it is valid, store the valid one before you enable the integration")
+		change.Warnings = append(change.Warnings, "this is an earlier client secret. Unless it is valid, store the valid secret before you "+
+			"enable the integration")
 	}
 	return nil
 }
@@ -62,22 +63,22 @@ func (p plannedWrite) clientSecretError(verified tokenVerification) error {
 
 	switch {
 	case verified.refusal == oracle.ScopeRefused:
-		return usererror.New(usererror.TokenDenied, "nothing was stored, because the identity domain refused the scope (%s): "+
-			"add Fusion's scope to the application's resources, and copy it from there", answer)
+		return usererror.New(usererror.TokenDenied, "nothing was stored, because the identity domain refused the scope (%s). Add Fusion's scope "+
+			"to the application's resources, and copy the scope from there", answer)
 	case verified.refusal != oracle.NotRefused && p.RestoresOldClientSecret:
-		return usererror.New(usererror.TokenDenied, "nothing was stored, because this is an earlier client secret, "+
-			"and the identity domain refused it (%s): omit client_secret, or send the current one", answer)
+		return usererror.New(usererror.TokenDenied, "nothing was stored, because this is an earlier client secret, and the identity domain "+
+			"refused it (%s). Omit client_secret, or send the current secret", answer)
 	case verified.refusal != oracle.NotRefused:
-		return usererror.New(usererror.TokenDenied, "nothing was stored, because the identity domain refused the client (%s): "+
-			"check client_id and client_secret, and that the application is active and allows client credentials", answer)
+		return usererror.New(usererror.TokenDenied, "nothing was stored, because the identity domain refused the client (%s). Check client_id "+
+			"and client_secret, and that the application is active and allows client credentials", answer)
 	case verified.failedAtDomain:
 		return usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable,
 			"nothing was stored, because the identity domain %s could not be queried for a token (%s): %s. %s",
 			oracle.Host(p.Entry.Client.DomainURL), answer, wording.DomainAdvice, p.untestedTokenAdvice()))
 	default:
-		return usererror.New(usererror.TokenRefused, "nothing was stored, because the identity domain issued a token, but %s rejected it (%s): "+
-			"create an active Fusion user whose name is the client ID. If it exists and the scope is this pod's, "+
-			"Oracle may not allow the client credentials grant here, and only a signer helps",
+		return usererror.New(usererror.TokenRefused, "nothing was stored, because the identity domain issued a token, but %s rejected it (%s). "+
+			"Create an active Fusion user whose name is the client ID. If that user exists and the scope is this pod's, Oracle may not allow the "+
+			"client credentials grant here, and only a signer helps",
 			oracle.Host(p.Entry.ServerURL), answer)
 	}
 }

@@ -120,7 +120,7 @@ func TestRefusedClientSecretStoresNothing(t *testing.T) {
 		"no scope":       {sent: fields{"scope": ""}, code: usererror.Invalid, names: "lacks scope"},
 		"plain HTTP":     {sent: fields{"token_url": "http://localhost"}, code: usererror.Invalid, names: "token_url"},
 		"another user":   {sent: fields{"username": "OTHER"}, code: usererror.Invalid, names: "omit username"},
-		"and a password": {sent: fields{"password": mounttest.Password}, code: usererror.Invalid, names: "omit password"},
+		"and a password": {sent: fields{"password": mounttest.Password}, code: usererror.Invalid, names: "Omit password"},
 		"future date":    {sent: fields{"client_secret_set_time": "2099-01-01"}, code: usererror.Invalid, names: "client_secret_set_time"},
 		"inactive application": {
 			arrange: func(p *oraclesim.Pod) error { return p.Domain.SetApplicationActive(id, false) },
@@ -132,7 +132,7 @@ func TestRefusedClientSecretStoresNothing(t *testing.T) {
 		},
 		"missing user": {
 			arrange: func(p *oraclesim.Pod) error { return p.RemoveUser(id) },
-			code:    usererror.TokenRefused, names: "create an active Fusion user",
+			code:    usererror.TokenRefused, names: "Create an active Fusion user",
 		},
 		"missing role": {
 			arrange: func(p *oraclesim.Pod) error {

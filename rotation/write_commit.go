@@ -91,8 +91,8 @@ func (w *Writer) checkUnchanged(ctx context.Context, p plannedWrite) error {
 		return err
 	}
 	if stored.ID != p.old.ID || stored.Revision != p.old.Revision {
-		return usererror.New(usererror.Conflict, "nothing was stored, because somebody else wrote this integration at the same time: "+
-			"run `vault read MOUNT/integrations/%s`, then write again", p.Name)
+		return usererror.New(usererror.Conflict, "nothing was stored, because somebody else wrote this integration at the same time. Run `vault "+
+			"read MOUNT/integrations/%s`, then write again", p.Name)
 	}
 
 	if err := store.CheckIntegration(w.cache, p.Name, p.old, p.Entry); err != nil {

@@ -164,13 +164,13 @@ func (w *Writer) verifyDirectory(
 // errDirectoryDenied returns the error for a write whose login the lockout guard has denied.
 func errDirectoryDenied(name string, decision lockout.Decision) error {
 	if decision.Denial == lockout.DenyPasswordRefused {
-		return usererror.LoginDenied(decision.Denial, "nothing was stored and no login was sent: Oracle rejected this secret before, "+
-			"and the engine does not try it again until %s: write the right one; if this one is right and the user was unlocked since, "+
-			"store it with verify_connection=false, then send it once more", clock.Stamp(decision.Until))
+		return usererror.LoginDenied(decision.Denial, "nothing was stored and no login was sent, because Oracle rejected this secret before, and "+
+			"the engine does not try it again until %s. Write the right secret. If this secret is right and the user was unlocked since, store "+
+			"it with verify_connection=false, then send it once more", clock.Stamp(decision.Until))
 	}
 
 	owner := account.PasswordOwner{Kind: account.OwnerDirectory, Name: name}
-	return usererror.LoginDenied(decision.Denial, "nothing was stored and no login was sent: %s",
+	return usererror.LoginDenied(decision.Denial, "nothing was stored and no login was sent, because %s",
 		wording.NewPasswordDenialText(owner, decision, account.SideCurrent))
 }
 
@@ -181,22 +181,22 @@ func directoryLookupError(entry store.DirectoryEntry, look oracle.LookupResult) 
 	case look.Answered():
 		return nil
 	case look.Login == oracle.LoginRefused && entry.Kind == oracle.IdentityDomain:
-		return usererror.New(usererror.LoginRefused, "nothing was stored, because Oracle rejected %s and %s (%s): "+
-			"compare both with the application in the domain, and check that it is active and that url is the domain's, not the pod's",
+		return usererror.New(usererror.LoginRefused, "nothing was stored, because Oracle rejected %s and %s (%s). Compare both with the "+
+			"application in the domain. Check that the application is active, and that url is the domain's URL and not the pod's",
 			userField, secretField, account.AnswerText(look.Answer))
 	case look.Login == oracle.LoginRefused:
-		return usererror.New(usererror.LoginRefused, "nothing was stored, because Oracle rejected %s and %s (%s): "+
-			"look at the user in Oracle before you try again, because about five failed logins lock it",
+		return usererror.New(usererror.LoginRefused, "nothing was stored, because Oracle rejected %s and %s (%s). Look at the user in Oracle "+
+			"before you try again, because about five failed logins lock the account",
 			userField, secretField, account.AnswerText(look.Answer))
 	case look.Answer.Outcome.MayLackPrivilege() && entry.Kind == oracle.FusionDirectory:
-		return usererror.New(usererror.NoPrivilege, "nothing was stored: the user is not allowed to look users up (%s): %s",
+		return usererror.New(usererror.NoPrivilege, "nothing was stored, because the user is not allowed to look users up (%s): %s",
 			account.AnswerText(look.Answer), wording.RightsAdvice(entry.Kind))
 	case look.Answer.Outcome.MayLackPrivilege():
-		return usererror.New(usererror.NoPrivilege, "nothing was stored: the client is not allowed to look users up (%s): %s; "+
-			"if it only renews the certificates of signers, send verify_connection=false", account.AnswerText(look.Answer), wording.RightsAdvice(entry.Kind))
+		return usererror.New(usererror.NoPrivilege, "nothing was stored, because the client is not allowed to look users up (%s): %s. If the "+
+			"client only renews the certificates of signers, send verify_connection=false", account.AnswerText(look.Answer), wording.RightsAdvice(entry.Kind))
 	}
 
-	return usererror.New(usererror.Unreachable, "nothing was stored: %s "+usererror.SkipLoginHint,
+	return usererror.New(usererror.Unreachable, "nothing was stored, because %s "+usererror.SkipLoginHint,
 		wording.DirectoryUnreachableMessage(look.Answer, entry.URL))
 }
 
@@ -226,8 +226,7 @@ func (w *Writer) putDirectory(
 	}
 	if stored.ID != old.ID || stored.Revision != old.Revision {
 		return DirectoryWriteResult{}, usererror.New(usererror.Conflict,
-			"nothing was stored, because somebody else wrote this directory at the same time: "+
-				"run `vault read MOUNT/directories/%s`, then write again", name)
+			"nothing was stored, because somebody else wrote this directory at the same time. Run `vault read MOUNT/directories/%s`, then write again", name)
 	}
 	if err := w.checkDirectoryChange(old, change.Entry); err != nil {
 		return DirectoryWriteResult{}, err
@@ -284,8 +283,8 @@ func (w *Writer) allowOneDirectoryLogin(ctx context.Context, name string, entry 
 		w.vault.Logger().Error("failed to record the new secret for lockout protection", "directory", name, "error", err)
 		return []string{"the lockout guard could not store the new secret: if the directory shows a hold, send the secret once more"}
 	case !permitted:
-		return []string{"Oracle rejected this secret before, so the engine does not try it by itself: " +
-			"if it is right and the user was unlocked since, send it once more"}
+		return []string{"Oracle rejected this secret before, so the engine does not try it by itself. If the secret is right and the user was " +
+			"unlocked since, send it once more"}
 	}
 	return nil
 }

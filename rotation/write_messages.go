@@ -79,11 +79,11 @@ func (p plannedWrite) loginError(verification account.Verification, username str
 		return errRejected(verification, s)
 	case oracle.LoginUnanswered:
 		return usererror.New(usererror.LoginUnanswered,
-			"nothing was stored: %s Oracle may have received the login, so it counts against operator_login_budget. "+
-				usererror.SkipLoginHint, wording.PodUnreachableMessage(f, serverURL))
+			"nothing was stored, because %s Oracle may have received the login, so "+
+				"it counts against operator_login_budget. "+usererror.SkipLoginHint, wording.PodUnreachableMessage(f, serverURL))
 	case oracle.LoginUnproved:
-		return usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable, "nothing was stored: "+
-			"%s "+usererror.SkipLoginHint, wording.PodUnreachableMessage(f, serverURL)))
+		return usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable, "nothing was stored, because %s "+
+			usererror.SkipLoginHint, wording.PodUnreachableMessage(f, serverURL)))
 	}
 
 	return nil
@@ -101,8 +101,8 @@ func errRejected(verification account.Verification, s account.Snapshot) error {
 	step := "Check the account in Fusion before you try again, because " + risk
 	switch until, lags := ledger.ActiveUnlockDelayEnd(policy.Limits, now); {
 	case lags:
-		cause = wording.Paragraph(quote, "After a recent unlock, it may reject the right password until "+clock.Stamp(until)+".")
-		step = "If the password is right, store it with verify_connection=false, which spares the account: " + risk
+		cause = wording.Paragraph(quote, "After a recent unlock, Oracle may reject the right password until "+clock.Stamp(until)+".")
+		step = "If the password is right, store it with verify_connection=false, which sends no login. Be careful with the account, because " + risk
 	case s.NearPasswordLoginsEnd(now) && !ledger.ShowsProblem():
 		ended := wording.DeadlineAdvice
 		if s.Token != nil {
@@ -145,7 +145,7 @@ func errNoPrivilege(proof string, f oracle.SurveyResult, modulesAssumed bool) er
 	case len(modulesWith(f, oracle.NoPrivilege)) == len(f.Modules):
 		text = wording.Paragraph(text+".", wording.LocationAdvice, wording.FileTransferAdvice)
 	}
-	return usererror.New(usererror.NoPrivilege, "nothing was stored: the %s works, but Oracle returns 403 for %s", proof, text)
+	return usererror.New(usererror.NoPrivilege, "nothing was stored. The %s works, but Oracle returns 403 for %s", proof, text)
 }
 
 func modulesWith(f oracle.SurveyResult, result oracle.ModuleResult) []string {
@@ -167,8 +167,8 @@ func moduleWarnings(f oracle.SurveyResult) []string {
 		warnings = append(warnings, "this pod has no REST resource for "+missing+": deselect the module, or set probes to a resource that the pod has")
 	}
 	if names := modulesWith(f, oracle.Empty); len(names) > 0 {
-		warnings = append(warnings, fmt.Sprintf("%s returned no row: "+
-			"if applications miss data, give the user data access in Fusion", strings.Join(names, ", ")))
+		warnings = append(warnings, fmt.Sprintf("%s returned no row: if applications lack data, give the "+
+			"user data access in Fusion", strings.Join(names, ", ")))
 	}
 	if text := wording.ModuleErrorsAdvice(f.Modules); text != "" {
 		warnings = append(warnings, text)

@@ -19,7 +19,8 @@ import (
 const loginAnywayWarning = "an earlier password needs a login, so verify_connection=false does not apply to it"
 
 // earlierPasswordWarning is the warning for a write that stores an earlier password in a disabled integration without a login.
-const earlierPasswordWarning = "this is an earlier password: unless somebody set it again in Oracle, store the valid one before you enable the integration"
+const earlierPasswordWarning = "this is an earlier password. Unless somebody set it again in Oracle, store the valid password before you enable " +
+	"the integration"
 
 // denialText returns why a write of the password is denied.
 func (f writtenPasswordFacts) denialText(pair bool) string {
@@ -57,26 +58,28 @@ func (p plannedWrite) errReplaced(h writtenPasswordFacts, side account.Side) err
 
 	switch {
 	case p.ReplaceOnlyIfRefused:
-		return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent, because this is an earlier password of the account: "+
-			"correct it; if somebody set it again in Oracle, run %s", adopt)
+		return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent, because this is an earlier password of the "+
+			"account. Correct the password. If somebody set the old password again in Oracle, run %s", adopt)
 	case p.old.ID == "":
-		return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: write the current one; "+
-			"if somebody set the old one again in Oracle, write it with %s and without auto_rotate", h.denialText(false), strings.Join(override, " "))
+		return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent, because %s. Write the current password. If "+
+			"somebody set the old password again in Oracle, write it with %s and without auto_rotate", h.denialText(false), strings.Join(override, " "))
 	}
-	return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: omit %s; "+
-		"if somebody set the old one again in Oracle, add %s, or run %s", h.denialText(p.old.Standby != nil), field, strings.Join(override, " "), adopt)
+	return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent, because %s. To keep the stored password, omit "+
+		"%s. If somebody set the old password again in Oracle, "+
+		"add %s, or run %s", h.denialText(p.old.Standby != nil), field, strings.Join(override, " "), adopt)
 }
 
 // errEarlierDirectorySecret returns the error for a directory's earlier password or client secret that the write may not try.
 func errEarlierDirectorySecret(options patch.Options, h writtenPasswordFacts, old store.DirectoryEntry) error {
 	if old.ID == "" {
 		return usererror.New(usererror.PasswordReplaced,
-			"nothing was stored and no login was sent: %s: set a new one in Oracle, and write that", h.denialText(false))
+			"nothing was stored and no login was sent, because %s. Set a new password or client secret in Oracle, "+
+				"and write the new value", h.denialText(false))
 	}
 	if old.Kind == oracle.IdentityDomain {
 		return usererror.New(usererror.PasswordReplaced,
-			"nothing was stored and no login was sent, because this is an earlier secret of the client: omit client_secret, "+
-				"or send the current one; if this one is valid again, write it with verify_connection=true and retry_refused=true")
+			"nothing was stored and no login was sent, because this is an earlier secret of the client. Send the current secret, or omit "+
+				"client_secret. If the earlier secret is valid again, write it with verify_connection=true and retry_refused=true")
 	}
 
 	override := ""
@@ -85,21 +88,21 @@ func errEarlierDirectorySecret(options patch.Options, h writtenPasswordFacts, ol
 		override = "write it with verify_connection=true and retry_refused=true, or "
 	}
 
-	return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: omit password; "+
-		"if somebody set the old one again in Oracle, %srun `vault write MOUNT/directories/%s/reconcile action=adopt password=@FILE`",
+	return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent, because %s. To keep the stored password, omit "+
+		"password. If somebody set the old password again in Oracle, %srun `vault write MOUNT/directories/%s/reconcile action=adopt password=@FILE`",
 		h.denialText(false), override, options.Name)
 }
 
 // errEarlierPasswordUnverified returns the error for an earlier password that Oracle has not accepted. It takes the place of the usual
 // errors, which advise verify_connection=false. The argument otherwise is a clause that says what to do if the password is valid.
 func errEarlierPasswordUnverified(d lockout.Decision, f oracle.SurveyResult, url, otherwise string) error {
-	const needsLogin = "nothing was stored, because this is an earlier password, which needs a login, and none is possible: "
-	advice := "Omit it, unless somebody set it again in Oracle; then " + otherwise
+	const needsLogin = "nothing was stored, because this is an earlier password, which the engine must verify with a login. No login is possible now: "
+	advice := "Omit the password. Only if somebody set it again in Oracle, " + otherwise
 
 	switch {
 	case d.Denial == lockout.DenyPasswordRefused:
-		return usererror.LoginDenied(d.Denial, "nothing was stored and no login was sent: %s; "+
-			"if Oracle should accept this one by now, repeat the write with retry_refused=true", wording.DenialText(d))
+		return usererror.LoginDenied(d.Denial, "nothing was stored and no login was sent, because %s. If Oracle should accept this password by "+
+			"now, repeat the write with retry_refused=true", wording.DenialText(d))
 	case d.Denial != lockout.Allowed:
 		return usererror.LoginDenied(d.Denial, needsLogin+"%s. %s", wording.DenialText(d), advice)
 	case f.Login == oracle.LoginRefused:

@@ -97,12 +97,12 @@ func (p plannedWrite) tokenError(entry store.IntegrationEntry, verified tokenVer
 	case entry.Client != nil && (refused || verified.failedAtDomain):
 		return p.clientSecretError(verified)
 	case verified.refusal != oracle.NotRefused:
-		return usererror.New(usererror.TokenDenied, "nothing was stored, because the identity domain issues no token for %s (%s): "+
-			"check that the user is in that domain, active and with the same spelling, and run `vault read MOUNT/signers/%s`",
+		return usererror.New(usererror.TokenDenied, "nothing was stored, because the identity domain issues no token for %s (%s). Check that the "+
+			"user is in that domain, active and with the same spelling, and run `vault read MOUNT/signers/%s`",
 			user, account.AnswerText(f.Cause), entry.Signer)
 	case refused:
-		return usererror.New(usererror.TokenRefused, "nothing was stored, because the identity domain issued a token for %s, "+
-			"but %s rejected it (%s): check that the signer %s has the domain and the scope of this pod",
+		return usererror.New(usererror.TokenRefused, "nothing was stored, because the identity domain issued a token for %s, but %s rejected it "+
+			"(%s). Check that the signer %s has the domain and the scope of this pod",
 			user, oracle.Host(entry.ServerURL), account.AnswerText(f.Cause), entry.Signer)
 	case f.CauseProbe != "" && f.Cause.Outcome == oracle.Timeout && p.plan.loginCount() > 1:
 		return usererror.New(usererror.Unreachable, "nothing was stored, because the user's token could not be tested: %s did not respond "+
@@ -122,12 +122,12 @@ func (w *Writer) checkPasswordNotNeeded(p plannedWrite, verified *tokenVerificat
 		return nil
 	}
 	if p.Entry.Client != nil {
-		return usererror.New(usererror.PasswordNeeded, "nothing was stored, because the password is kept until the client's token has "+
-			"opened a module: omit verify_connection=false, and select a module that the pod has")
+		return usererror.New(usererror.PasswordNeeded, "nothing was stored, because the password is kept until the client's token has read from "+
+			"a module. Omit verify_connection=false, and select a module that the pod has")
 	}
 	return usererror.New(usererror.PasswordNeeded,
-		"nothing was stored, because the password is kept until a token of %s has opened a module: "+
-			"add a signer with `vault patch MOUNT/integrations/%s signer=SIGNER` if there is none, and run `vault write -f MOUNT/check/%[2]s`",
+		"nothing was stored, because the password is kept until a token of %s has read from a module. If the integration has no signer, add a "+
+			"signer with `vault patch MOUNT/integrations/%s signer=SIGNER`. Then run `vault write -f MOUNT/check/%[2]s`",
 		userInError(p.old, p.Entry.Username), p.Name)
 }
 

@@ -137,7 +137,7 @@ func (w *Writer) verifyStandbyOrWarn(ctx context.Context, p plannedWrite, logins
 		problem = "it has no privilege for " + wording.MissingPrivilegesAdvice(logins.standby.Findings.Modules)
 	}
 
-	logins.warnings = append(logins.warnings, standbyPrefix+problem+"; for the next step, run `vault read MOUNT/status/"+p.Name+"`")
+	logins.warnings = append(logins.warnings, standbyPrefix+problem+". For the next step, run `vault read MOUNT/status/"+p.Name+"`")
 	return nil
 }
 
@@ -222,7 +222,7 @@ func (w *Writer) verifyAccount(
 	}
 	if !allowed {
 		// The denial may also mean that a concurrent rotation replaced the password.
-		err := usererror.LoginDenied(verification.Decision.Denial, "nothing was stored and no login was sent: %s",
+		err := usererror.LoginDenied(verification.Decision.Denial, "nothing was stored and no login was sent, because %s",
 			w.denialText(p.Name, integration, verification.Decision, newPassword))
 		if verification.Decision.Denial == lockout.DenyPasswordRefused {
 			return nil, withSignerHint(err, p.Entry, newPassword)

@@ -17,18 +17,18 @@ type Denial string
 // The denials.
 const (
 	Allowed                Denial = ""
-	DenyInFlight           Denial = "login_in_flight"      // another login of this user may still arrive
-	DenyHeld               Denial = "held"                 // Oracle refused the stored password, and the hold has not ended
-	DenyHeldForPerson      Denial = "held_for_person"      // the engine has no login left, or the hold never ends
+	DenyInFlight           Denial = "login_in_flight"      // another login of this user may still be on its way to Oracle
+	DenyHeld               Denial = "held"                 // Oracle rejected the stored password, and the hold has not ended
+	DenyHeldForPerson      Denial = "held_for_person"      // the engine waits for a person, because it has no attempt left or the hold has no end
 	DenyOperatorBudget     Denial = "operator_budget"      // operators have used up operator_login_budget
-	DenyUnansweredTooOften Denial = "unanswered_too_often" // login_failure_budget is used up, at least partly by unanswered logins
-	DenyPasswordRefused    Denial = "password_refused"     // Oracle refused this password recently
-	DenyLocked             Denial = "locked"               // the directory shows the user locked
-	DenyLastAttempt        Denial = "last_attempt"         // the directory shows that one more refusal would lock the account
+	DenyUnansweredTooOften Denial = "unanswered_too_often" // login_failure_budget is used up, at least partly by logins that got no response
+	DenyPasswordRefused    Denial = "password_refused"     // Oracle rejected this password recently
+	DenyLocked             Denial = "locked"               // the directory shows that the account is locked
+	DenyLastAttempt        Denial = "last_attempt"         // the directory shows that one more failed login would lock the account
 	DenyAccountUnable      Denial = "account_unable"       // the directory shows a problem that would make the login fail
-	DenyUnlockedWaiting    Denial = "unlocked_waiting"     // the user was just unlocked or reactivated, and Oracle may still refuse it
+	DenyUnlockedWaiting    Denial = "unlocked_waiting"     // the user was just unlocked or reactivated, and Oracle may still reject its logins
 	DenyRotationUnderWay   Denial = "rotation_under_way"   // a rotation may have replaced the stored password
-	DenyRefusedInARow      Denial = "refused_in_a_row"     // four logins in a row have failed, so only a release with count_reset sends another
+	DenyRefusedInARow      Denial = "refused_in_a_row"     // four logins in a row have failed, so you must release the hold with count_reset=true
 	DenyPasswordReplaced   Denial = "password_replaced"    // a rotation has replaced this password
 )
 

@@ -29,8 +29,8 @@ func CheckSecret(field, text string) error {
 		return err
 	}
 	if strings.TrimSpace(text) != text {
-		return usererror.BadRequest("%s must not begin or end with a space, which is nearly always a mistake: "+
-			"remove it, and send it again; if the one in Oracle has a space there, set another in Oracle first; no login was sent", field)
+		return usererror.BadRequest("%s must not begin or end with a space, which is nearly always a mistake, so no login was sent. Remove the "+
+			"space, and send the value again. If the value in Oracle really has a space there, change it in Oracle first", field)
 	}
 
 	return nil
@@ -43,8 +43,8 @@ func CheckVisible(field, text string) error {
 		return nil
 	}
 	char, _ := utf8.DecodeRuneInString(text[at:])
-	return usererror.BadRequest("%s must not contain %s, but has one %s: remove it, because it probably comes from a file or a web page, "+
-		"and send it again; no login was sent", field, invisibleName(char), positionOf(text, at))
+	return usererror.BadRequest("%s must not contain %s, but has one %s, so no login was sent. The character probably comes from a file or a web "+
+		"page. Remove it, and send the value again", field, invisibleName(char), positionOf(text, at))
 }
 
 // IsInvisible reports whether char is invisible or the Unicode replacement character. An ordinary space counts as visible.

@@ -16,8 +16,8 @@ import (
 // and character classes are up to the author of the Vault policy.
 func Check(password secret.Value, rules Rules) error {
 	if violation := rules.lenient().violation(password.Reveal(), rules.words()); violation != "" {
-		return fmt.Errorf("the password %s: change the Vault password policy that password_policy names, or remove it "+
-			"to use the built-in generator", violation)
+		return fmt.Errorf("the password %s: change the Vault password policy that password_policy names, or remove password_policy to use the "+
+			"built-in generator", violation)
 	}
 	return nil
 }
@@ -112,7 +112,7 @@ func (r Rules) contentViolation(password string, words []string) string {
 	case strings.ContainsFunc(r.Required, func(char rune) bool { return !strings.ContainsRune(password, char) }):
 		return "lacks a character that the identity domain requires"
 	case r.MinNew > 0 && r.countNew(password) < r.MinNew:
-		return "has too many characters of the one before it"
+		return "has too many characters in common with the previous password"
 	}
 
 	same := strings.ToLower(password)

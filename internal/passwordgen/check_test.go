@@ -46,8 +46,8 @@ func TestCheck(t *testing.T) {
 		"required, with spaces":   {rules{Required: " #,@"}, "abcdefg@", "abcdef@#", "lacks"},
 		"forbidden, one by one":   {rules{Forbidden: "&,<>"}, "abcdefg>", "abcdefg,", "forbids"},
 		"forbidden, a comma":      {rules{Forbidden: ","}, "abcdefg,", "abcdefg>", "forbids"},
-		"new":                     {rules{MinNew: 3, Previous: secret.New("abcdef")}, "abcdef12", "abcdefab1", "characters of the one before"},
-		"new, in another place":   {rules{MinNew: 3, Previous: secret.New("abcdefghij")}, "abcdefghi", "abcdefhg", "characters of the one before"},
+		"new":                     {rules{MinNew: 3, Previous: secret.New("abcdef")}, "abcdef12", "abcdefab1", "in common with the previous password"},
+		"new, in another place":   {rules{MinNew: 3, Previous: secret.New("abcdefghij")}, "abcdefghi", "abcdefhg", "in common with the previous password"},
 
 		"the user name":                  {rules{Username: user}, "xxINT_GLxx", "xxINT-GLxx", "user name"},
 		"the user name in another case":  {rules{Username: user}, "int_GL12", "int-GL12", "user name"},

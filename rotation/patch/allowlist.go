@@ -65,11 +65,11 @@ func isInvalidIntegrationPattern(pattern string) bool {
 func broadPatternWarnings(usernames, hosts []string) (warnings []string) {
 	switch {
 	case slices.ContainsFunc(usernames, matchesAll):
-		warnings = append(warnings, "allowed_usernames matches every user, "+
-			"so everybody who can write integrations can have any user of the pod read and changed: list only the integration users")
+		warnings = append(warnings, "allowed_usernames matches every user, so everybody who can write integrations can make the engine read and "+
+			"change any user of the pod. List only the integration users")
 	case slices.ContainsFunc(usernames, matchesMostUsers):
-		warnings = append(warnings, "a pattern in allowed_usernames also matches people, so an operator could name their accounts: "+
-			"list the integration users, or a prefix that only they have")
+		warnings = append(warnings, "a pattern in allowed_usernames also matches people, so an operator could name their accounts: list the "+
+			"integration users, or a prefix that only integration users have")
 	}
 
 	if slices.ContainsFunc(hosts, matchesAll) {

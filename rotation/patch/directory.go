@@ -88,8 +88,8 @@ func (p Directory) Apply(old store.DirectoryEntry, now time.Time) (DirectoryChan
 	// Also refuse a write that sends the stored secret again to have it tested.
 	if phase := old.Rotation.Phase(); phase != account.PhaseIdle && d.NeedsCheck {
 		return DirectoryChange{}, usererror.New(usererror.RotationOpen,
-			"nothing was stored, because a rotation of the directory's own password is not finished (rotation_phase %s): "+
-				"for the next step, run `vault read MOUNT/directories/%s`", phase, p.Name)
+			"nothing was stored, because a rotation of the directory's own password is not finished (rotation_phase %s). For the next step, run "+
+				"`vault read MOUNT/directories/%s`", phase, p.Name)
 	}
 
 	d.keepEarlierPasswords()
@@ -214,8 +214,8 @@ func (d *directoryDraft) applyAllowlist() error {
 	case e.Kind == oracle.FusionDirectory && len(hosts) > 0:
 		return usererror.BadRequest("a directory of type fusion serves only its own host: omit allowed_server_hosts")
 	case hasPattern && !slices.ContainsFunc(hosts, matchesAll): // broadPatternWarnings already warns of "*"
-		d.warn("allowed_server_hosts has a pattern, so the directory takes the first address that accepts a login " +
-			"for its pod, and sets passwords at no other address unless it is listed exactly: list the hosts of your pods")
+		d.warn("allowed_server_hosts has a pattern, so the directory assumes that the first address that accepts a login is its pod. It sets " +
+			"passwords at another address only if that address is listed exactly. List the hosts of your pods instead of the pattern")
 	}
 	return nil
 }
@@ -285,7 +285,7 @@ func (d *directoryDraft) applyClientSecretDate() error {
 	case remark == account.StaleIgnored:
 		d.warn(staleSecretDateWarning)
 	case d.patch.SecretSetTime.Sent && date.SetAt.Sub(kept) > clockSkew:
-		d.warn("the client secret keeps its earlier date, " + clock.Stamp(kept) + ", because only a new secret is younger")
+		d.warn("the client secret keeps its earlier date, " + clock.Stamp(kept) + ", because only a new secret can have a later date")
 	}
 	return nil
 }

@@ -109,8 +109,8 @@ func ApplyCACert(f Field[string], stored string) (text string, warnings []string
 	}
 
 	if read, all := oracle.CountCACert(text); read < all {
-		warnings = append(warnings, fmt.Sprintf("ca_cert: only %d of the %d certificates can be read, "+
-			"and the engine does not trust the others: replace them", read, all))
+		warnings = append(warnings, fmt.Sprintf("ca_cert: only %d of the %d certificates can be read, and the engine does not trust the others. "+
+			"Replace the unreadable certificates", read, all))
 	}
 	return text, warnings, nil
 }

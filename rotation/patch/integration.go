@@ -132,8 +132,8 @@ func (p Integration) Apply(old store.IntegrationEntry, stored account.Snapshot, 
 	d.RepeatsSecret = p.Client.Secret.HasValue() && store.Unchanged(d.old, d.Entry)
 	d.warnOfRemovedSecret()
 	if old.Signer != "" && !d.Entry.HasTokens() && stored.TokensInUse(now) {
-		d.warn("applications have read tokens in the last 35 days, and get none without a signer: " +
-			"to give them tokens again, run `vault patch MOUNT/integrations/" + p.Name + " signer=" + old.Signer + "`")
+		d.warn("applications have read tokens in the last 35 days, and get none without a signer. To give them tokens again, run `vault patch " +
+			"MOUNT/integrations/" + p.Name + " signer=" + old.Signer + "`")
 	}
 	return d.IntegrationChange, nil
 }

@@ -170,8 +170,8 @@ func (d *integrationDraft) checkStandby() error {
 	case !validUsername(standby.Username):
 		return errInvalidUsername("standby_username")
 	case account.IDOf(standby.Username, d.Entry.ServerURL) == d.Entry.Account():
-		return usererror.BadRequest("standby_username must differ from username: " +
-			"each rotation exchanges the two accounts, so omit both user names and their passwords to keep the pair as it is")
+		return usererror.BadRequest("standby_username must differ from username. Each rotation exchanges the two accounts, so omit both user " +
+			"names and their passwords to keep the pair as it is")
 	case d.Entry.Directory == "":
 		return usererror.BadRequest("a pair needs a directory that sets the standby's password: send directory too")
 	}
@@ -187,8 +187,8 @@ func (d *integrationDraft) applyPasswordOrTokens() error {
 	case !e.HasTokens() && (e.NoPassword || removes) && !d.watches():
 		return usererror.New(usererror.PasswordNeeded, "an integration needs a password, a signer or a client secret: send one of them")
 	case removes && e.Standby != nil:
-		return usererror.BadRequest("the password of a pair cannot be removed alone: "+
-			"when applications read tokens, run `vault write -f MOUNT/retire/%s`, or send standby_username=null too, with replace_user=true", name)
+		return usererror.BadRequest("the password of a pair cannot be removed alone. When applications read tokens, run `vault write -f "+
+			"MOUNT/retire/%s`, or send standby_username=null too, with replace_user=true", name)
 	case removes && d.old.Rotation.Phase() != account.PhaseIdle:
 		return errRotationOpen(name, d.old.Rotation.Phase())
 	case e.NoPassword && e.Standby != nil:
@@ -214,8 +214,8 @@ func (d *integrationDraft) applyPasswordOrTokens() error {
 		e.PasswordSetSource = ""
 		d.PasswordDateRemark = account.NoRemark
 	case d.old.PasswordRetired():
-		d.warn("the password of this integration was retired, and this write stores one again: " +
-			"if a playbook sent it, remove it there, and run `vault write -f MOUNT/retire/" + name + "`")
+		d.warn("the password of this integration was retired, and this write stores a password again. If a playbook sent the password, remove it " +
+			"from the playbook, and run `vault write -f MOUNT/retire/" + name + "`")
 	}
 	return nil
 }

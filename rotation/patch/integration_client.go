@@ -142,11 +142,11 @@ func (d *integrationDraft) checkClientSecretConflicts() error {
 	case e.Client == nil:
 		return nil
 	case d.patch.Password.HasValue():
-		return usererror.BadRequest("password and client_secret exclude each other: " +
-			"omit password, or to move to a password, use vault patch with client_secret=null")
+		return usererror.BadRequest("password and client_secret exclude each other. Omit password. To switch to a password instead, use vault " +
+			"patch with client_secret=null")
 	case !e.NoPassword:
-		return usererror.BadRequest("a client secret takes the place of the stored password: use vault patch with " +
-			"password=null replace_user=true, or write the secret under another name while programs still read the password")
+		return usererror.BadRequest("a client secret takes the place of the stored password. Use vault patch with password=null " +
+			"replace_user=true, or write the secret under another name while applications still read the password")
 	case e.Signer != "":
 		return usererror.BadRequest("signer and client_secret exclude each other: " +
 			"use vault patch with signer=null to use the secret, or client_secret=null to use the signer")

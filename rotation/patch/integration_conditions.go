@@ -11,8 +11,9 @@ import (
 )
 
 // ErrRefusedBefore is returned for an imported password that Oracle has refused.
-var ErrRefusedBefore = usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent, because Oracle rejected this password before: "+
-	"correct it, or, if it is right and the cause is repaired, send it once more with retry_refused=true (for the agent's import, add --retry-refused)")
+var ErrRefusedBefore = usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent, because Oracle rejected this password "+
+	"before. Correct the password. If it is right and you have fixed the cause, send it once more with retry_refused=true (for the agent's "+
+	"import, add --retry-refused)")
 
 // checkConditions returns an error if the write cannot be applied to old, whatever the values of its other fields.
 func (p Integration) checkConditions(old store.IntegrationEntry, stored account.Snapshot) error {
@@ -48,8 +49,8 @@ func (p Integration) checkIfRefusedOption(stored account.Snapshot) error {
 	case current == standby, standby && p.StandbyPassword.Value.IsZero():
 		return usererror.BadRequest("if_refused needs either password or standby_password: send one of them")
 	case current && !stored.Refusal().StoredPasswordRefused, standby && !standbyRefused:
-		return usererror.New(usererror.Conflict, "nothing was stored, because Oracle did not reject the stored password at its last login: "+
-			"to see the state, run `vault read MOUNT/status/%s`", p.Name)
+		return usererror.New(usererror.Conflict, "nothing was stored, because Oracle did not reject the stored password at its last login. To "+
+			"see the state, run `vault read MOUNT/status/%s`", p.Name)
 	case stored.Integration.Rotation.Phase != account.PhaseIdle:
 		return errRotationOpen(p.Name, stored.Integration.Rotation.Phase)
 	}

@@ -35,8 +35,8 @@ func (d *integrationDraft) checkRotationConflict() error {
 }
 
 func errRotationOpen(name string, phase account.RotationPhase) error {
-	return usererror.New(usererror.RotationOpen, "nothing was stored, because a rotation is not finished (rotation_phase %s): "+
-		"for the next step, run `vault read MOUNT/status/%s`", phase, name)
+	return usererror.New(usererror.RotationOpen, "nothing was stored, because a rotation is not finished (rotation_phase %s). For the next step, "+
+		"run `vault read MOUNT/status/%s`", phase, name)
 }
 
 // changesUsernameOrURL reports whether the write changes the user name or the URL, even if only in spelling.

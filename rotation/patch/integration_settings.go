@@ -25,7 +25,7 @@ const (
 
 // SelfManagedWarning describes the risk of self_managed, which an operator must accept by sending accept_broad_privilege.
 const SelfManagedWarning = "self_managed: the privilege with which this user sets its own password (Use REST Service - Identity Integration) " +
-	"lets everybody who reads creds reset any Fusion user; a directory with its own user avoids this"
+	"lets everybody who reads creds reset any Fusion user. A directory with its own user avoids this"
 
 // Probes changes which REST resource a check reads for each module.
 type Probes struct {
@@ -173,8 +173,8 @@ func (d *integrationDraft) applyPause() error {
 	passed := !until.Value.IsZero() && !until.Value.After(d.now)
 	endsPause := reason.Value == "" && e.PausedUntil.After(d.now)
 	if passed && !endsPause {
-		d.warn("nothing is paused, because paused_until has passed: it is " + clock.Stamp(until.Value) +
-			", and a date alone means 00:00 UTC, so send the time at which the pause ends")
+		d.warn("nothing is paused, because paused_until has passed. Its value is " + clock.Stamp(until.Value) + ", and a date alone means 00:00 " +
+			"UTC. Send the time at which the pause ends")
 	}
 
 	until.Apply(&e.PausedUntil, time.Time{})
@@ -211,8 +211,8 @@ func (d *integrationDraft) applySelfManaged() error {
 	case d.old.SelfManaged: // an earlier write has sent accept_broad_privilege
 		return nil
 	case !d.patch.AcceptBroadPrivilege:
-		return usererror.BadRequest("self_managed needs accept_broad_privilege=true, " +
-			"because the privilege for it lets everybody who reads creds reset any Fusion user: use a directory if you can")
+		return usererror.BadRequest("self_managed needs accept_broad_privilege=true, because the privilege that it requires lets everybody who " +
+			"reads creds reset any Fusion user. Use a directory if you can")
 	}
 
 	d.warn(SelfManagedWarning)

@@ -25,8 +25,8 @@ func (d *integrationDraft) checkWatchOnly() error {
 		return nil
 	}
 	if !d.creates() && !d.old.Watched() {
-		return usererror.BadRequest("watch_only=true would discard the login that this integration holds, and a directory already shows its locks "+
-			"and expiry: omit watch_only, or, if nobody needs that login, first run `vault delete MOUNT/integrations/%s`", p.Name)
+		return usererror.BadRequest("watch_only=true would discard the login that this integration holds, and a directory already shows its "+
+			"locks and expiry. Omit watch_only. If nobody needs the stored login, first run `vault delete MOUNT/integrations/%s`", p.Name)
 	}
 
 	for _, excluded := range []struct {
@@ -45,7 +45,7 @@ func (d *integrationDraft) checkWatchOnly() error {
 		switch {
 		case !excluded.sent:
 		case p.WatchOnly.Sent:
-			return usererror.BadRequest("a watched user has no %s: omit either that or watch_only=true", excluded.field)
+			return usererror.BadRequest("a watched user has no %s: omit either that field or watch_only=true", excluded.field)
 		default:
 			return usererror.BadRequest("this is a watched user, which has no %s: to give it a login, send its password, "+
 				"or watch_only=false with a signer or a client secret", excluded.field)
@@ -72,8 +72,9 @@ func (d *integrationDraft) applyWatchOnly() error {
 	case d.old.Watched():
 		d.ModulesAssumed = !d.patch.Modules.HasValue() && slices.Equal(e.Modules, []oracle.Module{defaultModule})
 		if e.NoPassword && e.Signer != "" {
-			d.warn("the user now has only tokens, so the expiry of its password is no longer reported, and replace and recover end that password: " +
-				"if somebody still uses it, delete this integration, watch the user again, and give Vault's applications a user of their own")
+			d.warn("the user now has only tokens, so the expiry of its password is no longer reported, and the commands replace and recover will " +
+				"invalidate that password. If somebody still uses the password, delete this integration, watch the user again, and give Vault's " +
+				"applications a user of their own")
 		}
 	}
 	return nil

@@ -39,8 +39,8 @@ func (p StatedDate) addTo(r account.PasswordDateInput, field string, now time.Ti
 	r.ResetToNow = p.Null
 	r.ChangesOnlyDate = p.IsOnlyFieldSent
 	if r.StatedSetAt.After(now.Add(clockSkew)) {
-		return r, usererror.BadRequest("%s_set_time is in the future, because it is %s in UTC: "+
-			"send the time at which the %s was set in Oracle, in UTC or with its offset, as in 2026-11-03T14:00:00+01:00",
+		return r, usererror.BadRequest("%s_set_time is in the future, because it is %s in UTC. Send the time at which the %s was set in Oracle, "+
+			"in UTC or with its offset, as in 2026-11-03T14:00:00+01:00",
 			field, clock.Stamp(now), strings.ReplaceAll(field, "_", " "))
 	}
 	return r, nil
@@ -88,17 +88,17 @@ func DateWarnings(remark account.DateRemark, entry string) []string {
 	command := "`vault patch MOUNT/" + entry + " password_set_time=YYYY-MM-DD`"
 	switch remark {
 	case account.AgeAssumed:
-		return []string{"the password's age is counted from now, because no date was given: if it is older, run " + command}
+		return []string{"the password's age is counted from now, because no date was given. If the password is older, run " + command}
 	case account.OwnDateKept:
 		return []string{"password_set_time was ignored, because the engine has set the password since: omit it"}
 	case account.StaleIgnored:
-		return []string{"password_set_time was ignored, because it is not after the date of an earlier password, and the password's age " +
-			"counts from when it was stored or last dated: omit it; to give this password a date, send only that, as in " + command}
+		return []string{"password_set_time was ignored, because it is not after the date of an earlier password. The password's age still counts " +
+			"from when it was stored or last dated. Omit the field. To give this password a date, send password_set_time alone, as in " + command}
 	case account.BeforePrevious:
-		return []string{"password_set_time is not after the date of an earlier password: unless the password is that old, " +
-			"as after a refresh of the pod, correct it with " + command}
+		return []string{"password_set_time is not after the date of an earlier password. Unless the password is that old, as after a refresh of " +
+			"the pod, correct the date with " + command}
 	case account.MadeYounger:
-		return []string{"the password is the same, but password_set_time has moved its expiry to a later time: unless it was set again " +
+		return []string{"the password is the same, but password_set_time has moved its expiry to a later time. Unless the password was set again " +
 			"in Fusion, restore its date with " + command + ", and omit the field from repeated writes"}
 	case account.NoRemark, account.AgeRecalled:
 	}

@@ -18,7 +18,7 @@ func (d *integrationDraft) checkConfirmed() error {
 		return nil
 	}
 	if exchangesUsers(d.old, d.Entry) {
-		return usererror.New(usererror.ReplacesUser, "%s; only to exchange the accounts by hand, send replace_user=true", usernameIsStandby)
+		return usererror.New(usererror.ReplacesUser, "%s. If you do want to exchange the accounts by hand, send replace_user=true", usernameIsStandby)
 	}
 	if err := checkSameLogins(d.old, d.Entry); err != nil {
 		return err
@@ -30,10 +30,10 @@ func (d *integrationDraft) checkConfirmed() error {
 		return nil
 	case d.RemovesPassword:
 		return errUnconfirmed("applications may still need the password that this write removes",
-			"when they read tokens, run `vault write -f MOUNT/retire/"+d.patch.Name+"`")
+			"When applications read tokens, run `vault write -f MOUNT/retire/"+d.patch.Name+"`")
 	case endsPair && d.old.Rotation.MayHaveGenerated(*d.old.Standby):
 		return errUnconfirmed("ending the pair deletes the only copy of the password that the engine generated for "+d.old.Standby.Username,
-			"omit standby_username and standby_password")
+			"Omit standby_username and standby_password")
 	}
 	return d.patch.checkGeneratedPasswordKept(d.old, d.Entry, d.old.HoldsGeneratedPassword())
 }
@@ -45,8 +45,8 @@ func (d *directoryDraft) checkConfirmed() error {
 	case d.creates(), d.patch.ReplaceUser:
 		return nil
 	case isDomain && d.Entry.URL != d.old.URL:
-		return errUnconfirmed("another url deletes this directory's client secret for "+oracle.Host(d.old.URL),
-			"write the other domain's directory under another name")
+		return errUnconfirmed("changing url deletes this directory's client secret for "+oracle.Host(d.old.URL),
+			"Write the other domain's directory under another name")
 	case isDomain: // another client of the same domain serves the same users
 		return nil
 	}
@@ -63,8 +63,8 @@ func (p Signer) CheckConfirmed(old, next store.SignerEntry, integrations []strin
 	if p.ReplaceUser || len(integrations) == 0 || old.Signer.ID == "" || old.Signer.URL == next.Signer.URL {
 		return nil
 	}
-	return errUnconfirmed("another url destroys the key that gets the tokens of "+usererror.SomeOf(integrations),
-		"write the other domain's signer under another name")
+	return errUnconfirmed("changing url destroys the key that gets the tokens of "+usererror.SomeOf(integrations),
+		"Write the other domain's signer under another name")
 }
 
 // checkSameLogins returns an error if a write gives an integration or directory another address, user or client ID. Such a write is often
@@ -74,16 +74,16 @@ func checkSameLogins(old, next store.Entry) error {
 	before := old.Logins()
 	after := next.Logins()
 	replaces := func(field string, login store.LoginWithFieldNames) string {
-		return fmt.Sprintf("this name holds the login of %s on %s, which another %s would replace for good", login.Username, oracle.Host(from.URL), field)
+		return fmt.Sprintf("this name holds the login of %s on %s, which a change of %s would replace for good", login.Username, oracle.Host(from.URL), field)
 	}
 
 	if from.URL != next.Endpoint().URL {
 		return errUnconfirmed(replaces(from.URLFieldName, before[0]),
-			"use another name for another pod, or a move for a pod's new address (`vault path-help MOUNT/moves/NAME`)")
+			"For another pod, use another name. If the pod has a new address, move the pod (`vault path-help MOUNT/moves/NAME`)")
 	}
 	for i := range min(len(before), len(after)) {
 		if !before[i].SameUser(after[i].PasswordsEntry) {
-			return errUnconfirmed(replaces(after[i].UserField, before[i]), "write the other user under another name")
+			return errUnconfirmed(replaces(after[i].UserField, before[i]), "Write the other user under another name")
 		}
 	}
 	return nil
@@ -95,13 +95,14 @@ func (o Options) checkGeneratedPasswordKept(old, next store.Entry, holdsGenerate
 	if o.Verify || !holdsGenerated || old.Endpoint().CACert == next.Endpoint().CACert {
 		return nil
 	}
-	return errUnconfirmed("another ca_cert deletes the only copy of a password that the engine generated, and no login has shown that it has ended",
-		"give the pod its new CA by a move (`vault path-help MOUNT/moves/NAME`)")
+	return errUnconfirmed("changing ca_cert deletes the only copy of a password that the engine generated, and no login has shown that this "+
+		"password is no longer valid",
+		"Give the pod its new CA by a move (`vault path-help MOUNT/moves/NAME`)")
 }
 
 // errUnconfirmed returns the error for a write that lacks replace_user. It offers the safe way before the confirmation.
 func errUnconfirmed(harm, safeWay string) error {
-	return usererror.New(usererror.ReplacesUser, "nothing was stored, because %s: %s; if you do mean this, send replace_user=true", harm, safeWay)
+	return usererror.New(usererror.ReplacesUser, "nothing was stored, because %s. %s. If you do mean this change, send replace_user=true", harm, safeWay)
 }
 
 // exchangesUsers reports whether a write sends the user name of a pair's standby as username. That happens if the request was prepared
@@ -111,5 +112,5 @@ func exchangesUsers(old, next store.IntegrationEntry) bool {
 }
 
 // usernameIsStandby is the text of the error for a write that exchangesUsers.
-const usernameIsStandby = "nothing was stored, because username is now the standby account of this pair, " +
-	"as rotations exchange the two accounts: omit both user names and their passwords"
+const usernameIsStandby = "nothing was stored, because username is now the standby account of this pair. Each rotation exchanges the two " +
+	"accounts, so omit both user names and their passwords"

@@ -108,8 +108,8 @@ func keysReplacedWarning(old store.SignerEntry) string {
 	for _, key := range old.Keys {
 		aliases = append(aliases, key.Alias)
 	}
-	return fmt.Sprintf("url changed, so the signer has a new key and gets no tokens until the domain trusts it: import its new certificate, "+
-		"unless its directory does, and remove %s from %s", strings.Join(aliases, ", "), oracle.Host(old.Signer.URL))
+	return fmt.Sprintf("url changed, so the signer has a new key and gets no tokens until the domain trusts that key. Import the new "+
+		"certificate, unless the signer's directory imports it. Then remove %s from %s", strings.Join(aliases, ", "), oracle.Host(old.Signer.URL))
 }
 
 // applyOAuthClient applies the fields that describe the signer's OAuth application in the identity domain. The fields are optional,

@@ -39,9 +39,9 @@ func extendAllowlistAdvice(ref Reference, service SignerOrDirectory, lacking acc
 		advice += " with the user's name in place of the dots"
 	}
 	if len(lacking.ServerHosts) > 0 {
-		return advice + "; a pod with another domain than " + oracle.Host(service.Endpoint().URL) + " needs a " + ref.Noun() + " of its own instead"
+		return advice + ". If the pod's domain is not " + oracle.Host(service.Endpoint().URL) + ", the pod needs a " + ref.Noun() + " of its own instead"
 	}
-	return advice + "; merge several such commands into one, because each undoes the others"
+	return advice + ". If you get several such commands, merge them into one, because each undoes the others"
 }
 
 // HasUser reports whether the entry has a user or client of this name. No error repeats any other name, because it may be a password that
@@ -58,8 +58,8 @@ func NewHostNotAllowedError(hosts []string, field, address string) error {
 		host = input.Placeholder
 		place = " with that host in place of the dots"
 	}
-	return usererror.New(usererror.HostNotAllowed, "allowed_hosts does not allow the host of %s: "+
-		"if it is yours, ask an administrator to write the whole list with it, as in `%s`%s", field,
+	return usererror.New(usererror.HostNotAllowed, "allowed_hosts does not allow the host of %s: if the host is yours, ask an administrator to "+
+		"add it by writing the whole list, as in `%s`%s", field,
 		shell.AnyMount.Write("config", hostsField(hosts, host)), place)
 }
 

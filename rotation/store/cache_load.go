@@ -55,7 +55,7 @@ func (c *Cache) Load(ctx context.Context) error {
 		}
 	}
 
-	return errors.New("read the mount from storage: it is written to all the time; try again")
+	return errors.New("the mount cannot be read from storage, because it keeps changing: try again")
 }
 
 func (c *Cache) isUpToDate() bool {

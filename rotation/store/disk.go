@@ -44,8 +44,8 @@ func (s jsonStorage) get(ctx context.Context, key string, target storedStruct) (
 	}
 
 	if found := target.storedHeader().StorageVersion; found > watchedStorageVersion {
-		return false, fmt.Errorf("read %s from storage: "+
-			"it was written by a later version of the engine (storage version %d, this one knows %d); upgrade the plugin",
+		return false, fmt.Errorf("read %s from storage: it was written by a later version of the engine (storage version %d, this one knows %d). "+
+			"Upgrade the plugin",
 			keyDisplayName(key), found, watchedStorageVersion)
 	}
 

@@ -30,7 +30,7 @@ func CheckSecretsResent(old, next Entry, sent map[string]bool) error {
 		if after.DomainURL != "" {
 			fields += ", token_url, scope"
 		}
-		return usererror.New(usererror.SecretRequired, "%s must be sent again when %s, %s or ca_cert changes: if nobody knows it, %s",
+		return usererror.New(usererror.SecretRequired, "%s must be sent again when %s, %s or ca_cert changes. If nobody knows the value, %s",
 			after.SecretField, to.URLFieldName, fields, advice)
 	}
 
@@ -93,7 +93,7 @@ func CheckUnreferenced(c *Cache, ref Reference) error {
 		return nil
 	}
 	if users := Labels(c.Find(refersTo(ref))); len(users) > 0 {
-		return usererror.New(usererror.InUse, "%s %q is used by %s: choose another %[1]s for them, or none, first",
+		return usererror.New(usererror.InUse, "%s %q is used by %s: first give them another %[1]s, or none",
 			ref.Noun(), ref.Name, usererror.SomeOf(users))
 	}
 	return c.checkReferencesKnown(ref)

@@ -81,6 +81,6 @@ func errExcluded(effect string, lists []string) error {
 	if len(lists) > 0 {
 		repair = "repeat the write with " + strings.Join(lists, " ")
 	}
-	return usererror.New(usererror.ExcludesEntry, "nothing was stored, because a write replaces the whole list, and %s: "+
-		"if you mean to cut them off, add force=true; otherwise %s", effect, repair)
+	return usererror.New(usererror.ExcludesEntry, "nothing was stored, because a write replaces the whole list, and %s. If you mean to cut them "+
+		"off, add force=true. Otherwise %s", effect, repair)
 }

@@ -215,7 +215,7 @@ func (s *Store) LoadLedger(ctx context.Context, user account.ID) (lockout.Ledger
 func (s *Store) StoreLedger(ctx context.Context, user account.ID, ledger lockout.Ledger) error {
 	switch bad, _ := s.disk.unreadableLedger(user); {
 	case bad.damaged && ledger.AnyPending():
-		return errors.New("this user's count of failed logins is damaged in storage: reset the count in Oracle, and send count_reset=true")
+		return errors.New("this user's count of failed logins is damaged in storage: reset the failed-login counter in Oracle, and send count_reset=true")
 	case bad.damaged && len(ledger.Charges) == 0:
 		return nil
 	}

@@ -92,8 +92,8 @@ func CheckMayWatch(c *Cache, name string, old, next IntegrationEntry, isMove boo
 // errNamesake returns the error for a user whom a directory would take for that of another integration. It offers no command that allows
 // the host, because the directory would then show the other user's state, and a rotation would end the other user's password.
 func errNamesake(other string) error {
-	return usererror.New(usererror.NotPermitted, "directory: it does not serve this host, and would take this user for that of "+
-		"integration %q on another pod: name this pod's own directory", other)
+	return usererror.New(usererror.NotPermitted, "directory: it does not serve this host, and would mistake this user for the user of "+
+		"integration %q on another pod. Name this pod's own directory", other)
 }
 
 // namesakeInDirectory returns another integration that has the directory of entry and one of its user names, or "" if there is none.
@@ -148,8 +148,8 @@ func CheckSignerServes(signer account.Signer, name string, entry IntegrationEntr
 func checkUserNotTaken(name string, holders ...string) error {
 	for _, other := range holders {
 		if other != name && other != "" {
-			return usererror.New(usererror.UserTaken, "integration %q already has this user, "+
-				"and a signer serves a user in one integration only: change that one, or use another user", other)
+			return usererror.New(usererror.UserTaken, "integration %q already has this user, and a signer serves a user in one integration only: "+
+				"change that integration, or use another user", other)
 		}
 	}
 	return nil

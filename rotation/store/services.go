@@ -61,8 +61,8 @@ func CheckCrossPodOverwrite(c *Cache, ref Reference, old, next SignerOrDirectory
 	if len(excluded) == 0 || len(c.integrationsPermittedMoreBy(next, old, c.IntegrationNames())) == 0 {
 		return nil
 	}
-	return usererror.New(usererror.InUse, "nothing was stored, because this write would give the %s %q to another pod, "+
-		"and destroy the credential that it uses for %s: choose another name for the new %[1]s", ref.Noun(), ref.Name, usererror.SomeOf(excluded))
+	return usererror.New(usererror.InUse, "nothing was stored, because this write would give the %s %q to another pod, and destroy the "+
+		"credential that it uses for %s. Choose another name for the new %[1]s", ref.Noun(), ref.Name, usererror.SomeOf(excluded))
 }
 
 // newlyExcludedIntegrations returns the integrations that use the signer or directory at ref, and have an account for which next permits

@@ -40,12 +40,12 @@ func CheckClientNotShared(c *Cache, old, next Entry) error {
 
 	if _, isDirectory := next.(DirectoryEntry); !isDirectory {
 		if directory := c.directoryWithClient(client); directory != "" {
-			return usererror.New(usererror.InUse, "nothing was stored, because the directory %q has this client_id, and readers of the integration "+
-				"would get its administrative role: create an application without that role, and send its client_id and client_secret", directory)
+			return usererror.New(usererror.InUse, "nothing was stored, because the directory %q has this client_id, and readers of the "+
+				"integration would get its administrative role. Create an application without that role, and send its client_id and client_secret", directory)
 		}
 	} else if integrations := c.integrationsWithClient(client); len(integrations) > 0 {
-		return usererror.New(usererror.InUse, "nothing was stored, because the integration %q has this client_id, and its readers may hold "+
-			"the secret: remove every administrative role from this application, and give the directory an application of its own", integrations[0].Name)
+		return usererror.New(usererror.InUse, "nothing was stored, because the integration %q has this client_id, and its readers may hold the "+
+			"secret. Remove every administrative role from this application, and give the directory an application of its own", integrations[0].Name)
 	}
 	return nil
 }
@@ -58,8 +58,8 @@ func directorySharesClientWarnings(c *Cache, entry IntegrationEntry) []string {
 		return nil
 	}
 	return []string{
-		fmt.Sprintf("The directory %s has the same client, so readers of this integration get its administrative role. "+
-			"Give the directory an application of its own, and then remove that role from this one.", directory),
+		fmt.Sprintf("The directory %s has the same client, so readers of this integration get its administrative role. Give the directory an "+
+			"application of its own, and then remove that role from this integration's application.", directory),
 		fmt.Sprintf("To store the directory's new application, run `vault patch MOUNT/directories/%s client_id=ID client_secret=@FILE`.", directory),
 	}
 }

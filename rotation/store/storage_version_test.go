@@ -30,7 +30,7 @@ func TestNewerStorageVersionIsLeftAlone(t *testing.T) {
 				"status/gl": logical.ReadOperation, "report": logical.ReadOperation, "check/gl": logical.UpdateOperation, "rotate/gl": logical.UpdateOperation,
 			} {
 				text := m.Refused(500, operation, path, nil)
-				if !strings.Contains(text, "later version of the engine") || !strings.Contains(text, "upgrade the plugin") {
+				if !strings.Contains(text, "later version of the engine") || !strings.Contains(text, "Upgrade the plugin") {
 					t.Errorf("%s: %s", path, text)
 				}
 			}

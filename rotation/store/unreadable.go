@@ -32,7 +32,7 @@ var ErrDamaged = errors.New("the entry is damaged: restore it, or delete it and 
 
 // errSetAside means that storage cannot read an entry, and that this may pass. It is always wrapped in a storageError, so code that would
 // replace a damaged entry stops instead.
-var errSetAside = errors.New("storage cannot read this entry, which may pass")
+var errSetAside = errors.New("storage cannot read this entry, which may be temporary")
 
 // isUnreadable reports whether err is about one entry, which is damaged or set aside, and not about storage as a whole.
 func isUnreadable(err error) bool { return errors.Is(err, ErrDamaged) || errors.Is(err, errSetAside) }

@@ -101,8 +101,8 @@ func (c *Cache) checkReferencesKnown(ref Reference) error {
 		noun, name, _ := strings.Cut(key, "/")
 		other := Reference{EntryKind(noun + "/"), name}
 		if !bad.damaged && other != ref && slices.Contains([]EntryKind{KindIntegration, KindDirectory, KindSigner}, other.Kind) {
-			return usererror.New(usererror.TryAgain, "nothing was deleted, because storage cannot read the %s %s, which may use this %s: "+
-				"try again in ten minutes", other.Noun(), other.Name, ref.Noun())
+			return usererror.New(usererror.TryAgain, "nothing was deleted, because storage cannot read the %s %s, which may use this %s. Try "+
+				"again in ten minutes", other.Noun(), other.Name, ref.Noun())
 		}
 	}
 	return nil

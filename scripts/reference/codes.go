@@ -67,9 +67,9 @@ func plainTable[T ~string](root, file string, list []T, head, word string) (stri
 const reasonFile = "account/reason.go"
 
 func states(root string) (string, error) {
-	return table(root, reasonFile, account.States(), "## States\n\n`state` in `status/`. If several apply, "+
-		"the status shows the most severe. `paused` replaces only states "+
-		"that are not critical,\nand an unreachable pod.", "| state | severity | meaning |", func(s account.State, meaning string) string {
+	const head = "## States\n\nThe field `state` in `status/` has one of these values. If several states apply, the status shows the most severe.\n" +
+		"While an integration is paused, `paused` takes the place of every state that is not critical, and of an unreachable pod."
+	return table(root, reasonFile, account.States(), head, "| state | severity | meaning |", func(s account.State, meaning string) string {
 		return fmt.Sprintf("`%s` | %s | %s", s, severitiesOf(reasonsOf(s)...), meaning)
 	})
 }
@@ -97,25 +97,26 @@ func severitiesOf(reasons ...account.Reason) string {
 func severities(root string) (string, error) {
 	all := []account.Severity{account.SeverityCritical, account.SeverityWarning, account.SeverityUnknown, account.SeverityOK}
 	text, err := table(root, "account/severity.go", all, "## Severities and exit codes\n\n"+
-		"The agent's `status`, `check`, `sweep` and `plan` exit with the code of "+
-		"the worst severity,\nin the order of this table. If a mount cannot be read, the code is "+fmt.Sprint(output.ExitUnknown)+
-		", unless another integration is critical.\nWrong usage and a bad configuration also give "+fmt.Sprint(output.ExitUnknown)+
-		". `status` without a name also counts directories and signers.",
+		"The agent's commands `status`, `check`, `sweep` and `plan` exit with the code of the worst severity that they find. The table lists\n"+
+		"the worst severity first. If a mount cannot be read, the code is "+fmt.Sprint(output.ExitUnknown)+
+		", unless an integration of another mount is critical.\nA wrong command line or an invalid configuration also gives "+fmt.Sprint(output.ExitUnknown)+
+		". If you run `status` without a name, the severities of directories and\nsigners count too.",
 		"| severity | exit code | meaning |", func(s account.Severity, meaning string) string {
 			return fmt.Sprintf("`%s` | %d | %s", s, output.ExitCode([]estate.Status{{Severity: s}}), meaning)
 		})
 
 	return text + `
-[Bulk commands](fleet.md#results-and-exit-codes), including a rotation of several integrations, have other codes.
+[Bulk commands](fleet.md#results-and-exit-codes), including a rotation of several integrations, have their own exit codes.
+The rotation of one integration, and the validation of the configuration, exit as follows:
 
 | command | exit code | meaning |
 |---|---|---|
-| ` + "`rotate NAME`" + ` | that of the status | the password was rotated |
+| ` + "`rotate NAME`" + ` | the code of the resulting severity | the password was rotated |
 | ` + "`rotate NAME`" + ` | 1 or worse | nothing was rotated |
-| ` + "`rotate NAME`" + ` | 2 | a person has to name the valid password |
+| ` + "`rotate NAME`" + ` | 2 | it is unclear which password is valid, and you have to tell the engine |
 | ` + "`rotate NAME`" + ` | 3, or 2 if the status is critical | the rotation did not finish in time |
 | ` + "`validate`" + ` | 0 | the configuration is valid |
-| ` + "`validate`" + ` | 3 | the configuration has a fault |
+| ` + "`validate`" + ` | 3 | the configuration is invalid |
 `, err
 }
 
@@ -128,8 +129,8 @@ func reasons(string) (string, error) {
 	}
 	bySeverities[string(account.SeverityCritical)] = []string{"all others"}
 
-	text := "## Reasons\n\n`reason` in `status/` explains the state. " +
-		"[The runbook's index](runbook/README.md#symptoms-and-alerts) has each reason with its state and alert,\nand links to its explanation.\n\n" +
+	text := "## Reasons\n\nThe field `reason` in `status/` gives the exact cause of the state. This table shows the severity of each reason.\n" +
+		"To learn what a reason means and what to do, look it up in [the runbook's index](runbook/README.md#symptoms-and-alerts).\n\n" +
 		"| severity | reasons |\n|---|---|\n"
 
 	// The order is reversed, so that the row for all others is the last.
@@ -141,34 +142,36 @@ func reasons(string) (string, error) {
 
 func confidences(root string) (string, error) {
 	return plainTable(root, reasonFile, []account.StateConfidence{account.Confirmed, account.Inferred, account.NoConfidence},
-		"## Confidence\n\n`confidence` in `status/` shows the source of the state.", "confidence")
+		"## Confidence\n\nThe field `confidence` in `status/` shows how the engine knows the state.", "confidence")
 }
 
 func phases(root string) (string, error) {
 	return plainTable(root, "account/rotation_progress.go", account.RotationPhases(), "## Phases of a rotation\n\n"+
-		"`rotation_phase` in `status/` and `directories/`. The runbook has [the codes of failures](runbook/repairs.md#if-a-rotation-fails).", "phase")
+		"The field `rotation_phase` in `status/` and `directories/` shows how far a rotation has come.\n"+
+		"If a rotation fails, look up its code in [the runbook](runbook/repairs.md#if-a-rotation-fails).", "phase")
 }
 
 func moduleResults(root string) (string, error) {
 	return plainTable(root, "oracle/survey.go",
 		[]oracle.ModuleResult{oracle.Accessible, oracle.Empty, oracle.NoPrivilege, oracle.Missing, oracle.ModuleInError},
-		"## Results of modules\n\n`modules.*.result` in `status/`.", "result")
+		"## Results of modules\n\nThe field `modules.*.result` in `status/` shows what happened when a check read from each module.", "result")
 }
 
 func directoryStates(root string) (string, error) {
 	return plainTable(root, "account/directory.go", []account.DirectoryState{
 		account.DirectoryOK, account.DirectoryHeld, account.DirectoryRejected, account.DirectoryForbidden,
 		account.DirectoryUnreachable, account.DirectoryUnchecked,
-	}, "## States of directories\n\n`state` in `directories/`.", "state")
+	}, "## States of directories\n\nThe field `state` in `directories/` has one of these values.", "state")
 }
 
 func signerStates(root string) (string, error) {
-	return plainTable(root, "account/signer_keys.go", account.SignerStates(), "## States of signers\n\n`state` in `signers/`.", "state")
+	return plainTable(root, "account/signer_keys.go", account.SignerStates(),
+		"## States of signers\n\nThe field `state` in `signers/` has one of these values.", "state")
 }
 
 func directoryReasons(root string) (string, error) {
 	return table(root, "account/directory_verdict.go", account.DirectoryReasons(), "## Reasons of directories\n\n"+
-		"`reason` and `severity` in `directories/`. If several reasons apply, the status shows the first.",
+		"The fields `reason` and `severity` in `directories/` have these values. If several reasons apply, the status shows the first in this table.",
 		"| reason | severity | meaning |", func(r account.DirectoryReason, meaning string) string {
 			return fmt.Sprintf("`%s` | %s | %s", r, r.Severity(), meaning)
 		})
@@ -176,8 +179,8 @@ func directoryReasons(root string) (string, error) {
 
 func signerReasons(root string) (string, error) {
 	return table(root, "account/signer_verdict.go", account.SignerReasons(), "## Reasons of signers\n\n"+
-		"`reason` and `severity` in `signers/`. If several reasons apply, the status shows the first. Where a reason has two severities,\n"+
-		"the signer is critical while it makes one of its integrations critical.",
+		"The fields `reason` and `severity` in `signers/` have these values. If several reasons apply, the status shows the first in this table.\n"+
+		"Where a reason has two severities, the signer is critical only while its problem makes one of its integrations critical.",
 		"| reason | severity | meaning |", func(r account.SignerReason, meaning string) string {
 			var severities []string
 			for _, severity := range r.Severities() {
@@ -189,6 +192,6 @@ func signerReasons(root string) (string, error) {
 
 func denials(root string) (string, error) {
 	return plainTable(root, "account/lockout/decision.go", lockout.Denials(), "## Denied logins\n\n"+
-		"`denial` in the response to a check or a release says why the engine sent no login. If the request fails for that reason,\n"+
-		"as a write of a password does, the code is in `data.denial` of the error.", "denial")
+		"If the engine sends no login for a check or for the release of a hold, the field `denial` in the response says why. Some requests,\n"+
+		"such as the write of a password, fail if their login is denied. The code is then in `data.denial` of the error.", "denial")
 }

@@ -22,7 +22,7 @@ var borrowedFields = map[string]struct {
 	sentence string
 	names    []string
 }{
-	"/integrations/{name}": {"A write also takes the five fields of " + link("/connector/{name}") + " under their names there.", []string{
+	"/integrations/{name}": {"A write also accepts the five field names that " + link("/connector/{name}") + " returns.", []string{
 		"oracle-financials-password", "oracle-financials-retry-attempts", "oracle-financials-server-url", "oracle-financials-timeout",
 		"oracle-financials-username",
 	}},
@@ -31,7 +31,8 @@ var borrowedFields = map[string]struct {
 	}},
 }
 
-// internalFields lists, by path, the fields that only this project's programs need. They are on a page for contributors.
+// internalFields lists, by path, the fields that only this project's programs need. The page only names them, and
+// openapi.json describes them.
 var internalFields = map[string][]string{
 	"/creds/{name}": {
 		"doubted_version", "failed_logins", "login_limit", "own_failed_logins", "password_state", "reader_id", "refused_age", "refused_logins",
@@ -39,7 +40,6 @@ var internalFields = map[string][]string{
 	},
 	"/directories/{name}":  {"audit_users"},
 	"/integrations/{name}": {"if_refused"},
-	"/move/{name}":         {"after", "next", "results"},
 	"/status/{name}": {
 		"audit_users", "event_seq", "no_result", "oracle_message", "password_invalidated", "password_logins_may_have_ended", "password_refused",
 		"password_ended", "password_replaced", "password_retirement", "password_unused", "release_refused", "roles_change", "rules",
@@ -92,12 +92,13 @@ func plainDescription(text string) string {
 	return string(unicode.ToUpper(rune(text[0]))) + text[1:]
 }
 
-// write lists the fields of path on page. The internal fields go to the page for contributors.
-func (t fieldTable) write(page, forContributors *strings.Builder, path string) {
-	var public, internal fieldTable
+// write lists the fields of path on page. The internal fields are only named.
+func (t fieldTable) write(page *strings.Builder, path string) {
+	var public fieldTable
+	var internal []string
 	for _, row := range t {
 		if slices.Contains(internalFields[path], row.name) {
-			internal = append(internal, row)
+			internal = append(internal, "`"+row.name+"`")
 		} else if !slices.Contains(borrowedFields[path].names, row.name) {
 			public = append(public, row)
 		}
@@ -108,9 +109,8 @@ func (t fieldTable) write(page, forContributors *strings.Builder, path string) {
 		fmt.Fprintf(page, "\n%s\n", borrowed.sentence)
 	}
 	if len(internal) > 0 {
-		fmt.Fprintf(page, "\n[Further fields](%s) are meant for programs.\n", internalLink(path))
-		fmt.Fprintf(forContributors, "\n## `%s`\n", shown(path))
-		internal.writeGroups(forContributors)
+		slices.Sort(internal)
+		fmt.Fprintf(page, "\nFields for the agent and for client libraries, which [openapi.json](openapi.json) describes: %s.\n", strings.Join(internal, ", "))
 	}
 }
 

@@ -1,5 +1,5 @@
-// Command reference generates pages of docs/ from the code: paths.md, contributors/internal-fields.md and openapi.json from the
-// engine's schema, and codes.md from the lists of states, reasons and exit codes. A test of this package fails if one of them is stale.
+// Command reference generates pages of docs/ from the code: paths.md and openapi.json from the engine's schema, and codes.md from the
+// lists of states, reasons and exit codes. A test of this package fails if one of them is stale.
 //
 //	go run ./scripts/reference
 package main
@@ -43,10 +43,8 @@ func pages(root string) ([]page, error) {
 		return nil, err
 	}
 
-	paths, internal := engine.pathsPages()
 	return []page{
-		{filepath.Join("docs", "paths.md"), []byte(paths)},
-		{filepath.Join("docs", "contributors", "internal-fields.md"), []byte(internal)},
+		{filepath.Join("docs", "paths.md"), []byte(engine.pathsPage())},
 		{filepath.Join("docs", "openapi.json"), specification},
 		{filepath.Join("docs", "codes.md"), []byte(codes)},
 	}, nil
