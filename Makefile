@@ -106,7 +106,7 @@ race: ## Run the concurrent packages, the searches and the main job on a real Va
 	SEEDS=60 go test -vet=off -race -tags sim -short -timeout 30m $(SEARCHES)
 	scripts/tool.sh vault -- go test -vet=off -race -tags e2e -count=1 -run '^TestSmoke' $(filter ./test/e2e/%,$(SMOKE))
 
-# docs/agent.md uses three of them.
+# docs/status-page.md uses three of them.
 .PHONY: screenshots
 screenshots: ## Save screenshots of the status page, for desktop, phone and paper, in bin/screenshots
 	SCREENSHOTS="$$PWD/bin/screenshots" scripts/tool.sh chromium axe -- go test -C tools/browser -count=1 -run '^(TestPictures|TestPaper)$$' ./...

@@ -26,7 +26,7 @@ const (
 
 // configTemplate is the text of a new configuration. YAML reads the quotes of Go, so the person's answers stay text.
 var configTemplate = template.Must(template.New("").Funcs(template.FuncMap{"quote": strconv.Quote}).Parse(
-	`# The configuration of oracle-financials-agent. docs/agent.md explains every key.
+	`# The configuration of oracle-financials-agent. docs/agent-configuration.md explains every key.
 vault:
   address: {{quote .Vault.Address}}
 {{- with .Vault.Namespace}}

@@ -63,7 +63,7 @@ func TestManualHasEveryReceiverType(t *testing.T) {
 	}
 
 	for _, kind := range config.ReceiverTypes() {
-		wantInPage(t, "docs/agent.md", fmt.Sprintf("`%s`", kind))
+		wantInPage(t, "docs/agent-configuration.md", fmt.Sprintf("`%s`", kind))
 		if !sections[letters.Replace(string(kind))] {
 			t.Errorf("docs/receivers.md has no heading for %s, want one for each type", kind)
 		}

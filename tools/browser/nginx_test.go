@@ -69,7 +69,7 @@ func startNginx(t testing.TB, agentAddress string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	manual, err := os.ReadFile("../../docs/agent.md")
+	manual, err := os.ReadFile("../../docs/status-page.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,10 +8,10 @@ import (
 
 var (
 	hereDocument = regexp.MustCompile(`(?s)cat > "\$\{MOUNT:\?\}-([^\n]+)" <<END\n(.*?)\nEND\n`)
-	valuesToAdd  = regexp.MustCompile("(?s)add to the values.*?```yaml\n(.*?)```")
+	valuesToAdd  = regexp.MustCompile("(?s)add these lines to your values.*?```yaml\n(.*?)```")
 )
 
-// The chart accepts the values that deploy/README.md tells operators to copy.
+// The chart accepts the values that deploy/README.md and docs/monitoring.md tell operators to copy.
 func TestReadmeConfigurationsAreValid(t *testing.T) {
 	page := read(t, deploy+"/README.md")
 	files := map[string]string{}
@@ -23,7 +23,7 @@ func TestReadmeConfigurationsAreValid(t *testing.T) {
 		t.Error("the values of the page give no heartbeat or no receiver")
 	}
 
-	added := valuesToAdd.FindStringSubmatch(page)
+	added := valuesToAdd.FindStringSubmatch(read(t, deploy+"/../docs/monitoring.md"))
 	if files["agent-values.yaml"] == "" || added == nil {
 		t.Fatal("no values for the chart")
 	}

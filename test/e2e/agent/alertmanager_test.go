@@ -90,7 +90,7 @@ func startAlertmanager(t *testing.T) *alertmanager {
 receivers:
   - {name: operators, webhook_configs: [{url: %[2]q}]}
   - {name: dead-mans-switch, webhook_configs: [{url: %[2]q}]}
-`, excerpt(t, "deploy/README.md", "(?s)```yaml\n(route:.*?)```"), webhook.URL), 0o600))
+`, excerpt(t, "docs/monitoring.md", "(?s)```yaml\n(route:.*?)```"), webhook.URL), 0o600))
 
 	startProgram(t, binary, "--config.file="+config, "--storage.path="+dir, "--web.listen-address="+manager.address, "--cluster.listen-address=")
 	return manager
