@@ -19,8 +19,8 @@
 #
 # Three settings to adapt:
 # - the address of docs/runbook: sed -i 's|https://example.com/oracle-financials/runbook|https://your.wiki/...|' rules.yaml
-# - the route of OracleFinancialsLoginRejected and OracleFinancialsModulesLimited: group them by mount (see deploy/README.md).
-# - the route of OracleFinancialsWatchdog: send it, and no other alert, to a dead man's switch (see deploy/README.md).
+# - the route of OracleFinancialsLoginRejected and OracleFinancialsModulesLimited: group them by mount (see docs/monitoring.md).
+# - the route of OracleFinancialsWatchdog: send it, and no other alert, to a dead man's switch (see docs/monitoring.md).
 groups:
   - name: oracle-financials-credentials
     rules:
