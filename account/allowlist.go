@@ -14,16 +14,18 @@ import (
 // MaxAllowlistEntries limits the length of an allowlist. Longer lists should use wildcards.
 const MaxAllowlistEntries = 100
 
-// askForWholeList is the advice that ends an error about an allowlist. It does not say "add", because a write replaces the list, so writing
-// only the new value would drop all other values.
-const askForWholeList = "ask an administrator to write the whole list with it"
+// askForWholeList is the advice that ends an error about an allowlist. It asks for the whole list, because a write replaces the list,
+// so writing only the new value would drop all other values.
+const askForWholeList = "Ask " + forWholeList
+
+const forWholeList = "an administrator to write the whole list again, with the missing entry added"
 
 // askIfSameDomain is the advice that ends an error about a host that is not allowed. It asks for the host only if its pod uses the same
 // identity domain, because another domain may have different users with the same names.
-const askIfSameDomain = "if the pod logs in through its identity domain, " + askForWholeList
+const askIfSameDomain = "If the pod uses the same identity domain, ask " + forWholeList
 
 // ErrIntegrationNotAllowed reports that a signer or directory is reserved for other integrations.
-var ErrIntegrationNotAllowed = errors.New("allowed_integrations does not match the name of this integration: " + askForWholeList)
+var ErrIntegrationNotAllowed = errors.New("allowed_integrations does not match the name of this integration. " + askForWholeList)
 
 // checkIntegrationAllowed returns an error unless patterns is empty or one of them matches name. Case matters, as in Vault policies.
 func checkIntegrationAllowed(patterns []string, name string) error {

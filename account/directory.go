@@ -58,7 +58,7 @@ func (d Directory) Account() ID { return IDOf(d.UserOrClientID, d.URL) }
 // Errors returned by Directory.CheckUserAllowed.
 var (
 	ErrOwnUser        = errors.New("a directory never reads or changes its own user: choose another user for this integration, or another directory")
-	ErrUserNotAllowed = errors.New("the directory's allowed_usernames does not match this user: " + askForWholeList)
+	ErrUserNotAllowed = errors.New("the directory's allowed_usernames does not match this user. " + askForWholeList)
 	ErrHostNotServed  = errors.New("the directory does not serve this host")
 	ErrUserUnaskable  = errors.New(`directories cannot look this user name up, because it contains a quotation mark, ` +
 		`a backslash, a control character or surrounding white space`)
@@ -84,7 +84,7 @@ func (d Directory) CheckUserAllowed(username, serverURL string) error {
 	case d.Kind == oracle.FusionDirectory, d.Kind == oracle.IdentityDomain && servesHost(d.AllowedServerHosts, serverURL):
 		return nil
 	}
-	return fmt.Errorf("%w, because allowed_server_hosts does not match it: %s", ErrHostNotServed, askIfSameDomain)
+	return fmt.Errorf("%w, because allowed_server_hosts does not match it. %s", ErrHostNotServed, askIfSameDomain)
 }
 
 // Allowlists returns the directory's allowed_* fields.
@@ -123,7 +123,7 @@ func (d Directory) CheckAddressAllowed(serverURL string) error {
 	if len(d.BoundPodURLs) == 0 || listsExactAddress(d.BoundPodURLs, serverURL) || listsExactAddress(d.AllowedServerHosts, serverURL) {
 		return nil
 	}
-	return fmt.Errorf("%w: if %s is one of them, this exact host must be in allowed_server_hosts of the directory %s. %s",
+	return fmt.Errorf("%w. If %s is one of them, this exact host must be in allowed_server_hosts of the directory %s. %s",
 		ErrNotOwnPod, oracle.Host(serverURL), d.Name, askForWholeList)
 }
 

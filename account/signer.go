@@ -39,8 +39,8 @@ type Signer struct {
 
 // Errors returned by Signer.CheckUserAllowed.
 var (
-	ErrUserNotSigned = errors.New("the signer's allowed_usernames does not match this user: " + askForWholeList)
-	ErrHostNotSigned = errors.New("the signer's allowed_server_hosts does not match this host: " + askIfSameDomain)
+	ErrUserNotSigned = errors.New("the signer's allowed_usernames does not match this user. " + askForWholeList)
+	ErrHostNotSigned = errors.New("the signer's allowed_server_hosts does not match this host. " + askIfSameDomain)
 )
 
 // CheckUserAllowed returns an error if the signer may not request tokens for a user on a pod. The key can impersonate any Fusion user, so
@@ -66,7 +66,7 @@ func (s Signer) CheckAddressAllowed(serverURL string) error {
 	if s.FirstAcceptingPodURL == "" || s.FirstAcceptingPodURL == serverURL || listsExactAddress(s.AllowedServerHosts, serverURL) {
 		return nil
 	}
-	return fmt.Errorf("the signer's tokens open %s, so %s must be listed exactly in allowed_server_hosts: %s",
+	return fmt.Errorf("the signer's tokens open %s, so %s must be listed exactly in allowed_server_hosts. %s",
 		oracle.Host(s.FirstAcceptingPodURL), oracle.Host(serverURL), askIfSameDomain)
 }
 

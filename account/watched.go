@@ -34,7 +34,7 @@ func (d Directory) CheckMayWatch(serverURL string) error {
 	case d.Kind != oracle.IdentityDomain:
 		return ErrCannotWatch
 	case !d.BelongsToPod(serverURL):
-		return fmt.Errorf("%w, because allowed_server_hosts does not list exactly %s: %s", ErrPodNotKnown, oracle.Host(serverURL), askIfSameDomain)
+		return fmt.Errorf("%w, because allowed_server_hosts does not list exactly %s. %s", ErrPodNotKnown, oracle.Host(serverURL), askIfSameDomain)
 	}
 	return nil
 }

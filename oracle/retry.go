@@ -16,6 +16,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/netproxy"
 )
 
+// TimeoutDetail is the Detail of an Answer whose request got no response before its deadline.
+const TimeoutDetail = "no response in time"
+
 type requestRetryState struct {
 	trip          *attemptTrackingTransport
 	isLogin       bool // the request carries a password or a client's secret
@@ -95,7 +98,7 @@ func transportFailure(err error, trip *attemptTrackingTransport, auth credential
 		return answer
 	case isTimeout(err):
 		answer.Outcome = Timeout
-		answer.Detail = "no response in time"
+		answer.Detail = TimeoutDetail
 		return answer
 	case answer.Delivery == NotSent && netfail.IsTLS(err):
 		answer.Outcome = TLSFailure

@@ -6,10 +6,10 @@ import (
 )
 
 const (
-	// MaxWords limits the length of every message, in a status and in a mail. Most have fewer than 45 words.
-	MaxWords = 90
+	// MaxWords limits the length of every message, in a status and in a mail. Most have fewer than 60 words.
+	MaxWords = 100
 	// GalleryWords is the limit for the mails of ordinary stories.
-	GalleryWords = 60
+	GalleryWords = 75
 )
 
 var quotation = regexp.MustCompile(`Oracle says: "[^"]*"\.| \([^)]*\)`)

@@ -16,6 +16,7 @@ type action struct {
 	kind    actionKind
 	standby bool // whether the command addresses the standby account of a pair
 	command string
+	purpose string // a sentence that says what the command does, for a message whose step does not say it
 }
 
 // An actionKind says what an action does.
@@ -37,6 +38,13 @@ const (
 
 // unclassifiedAction returns an action of the kind otherAction, for a command that no code has to recognize later.
 func unclassifiedAction(command string) action { return action{kind: otherAction, command: command} }
+
+// Clauses that ask a person to run the action, and say what it does.
+const (
+	checkClause        = "run the command to check the account"
+	releaseClause      = "run the command to release the hold, so that the engine logs in again"
+	confirmResetClause = "run the command to confirm that Oracle's failed-login counter is reset"
+)
 
 // commandPrefix precedes a command in a sentence.
 const commandPrefix = ", run `"
@@ -108,12 +116,14 @@ func (t commandTarget) choosePassword(choice account.ReconcileAction) action {
 func (t commandTarget) enterPasswordAction(fields ...string) action {
 	a := t.reconcile(adoptAction, slices.Concat([]string{"action=adopt", "password=-"}, fields)...)
 	a.command = shell.WithSecret("Password", a.command)
+	a.purpose = "The command asks for the password, and tests it."
 	return a
 }
 
 // storeSecretAction returns the action that asks for a new secret and stores it.
 func (t commandTarget) storeSecretAction() action {
-	return unclassifiedAction(t.storePromptedSecretCommand())
+	purpose := "The command asks for the new " + strings.ReplaceAll(t.secretField, "_", " ") + ", and stores it in Vault."
+	return action{kind: otherAction, command: t.storePromptedSecretCommand(), purpose: purpose}
 }
 
 // storeWithoutLoginAction returns the action that asks for a new secret and stores it without a login.
@@ -135,7 +145,7 @@ func (t commandTarget) patch(fields ...string) action {
 }
 
 func (t messageInput) checkCommand() action {
-	return action{kind: checkAction, command: t.Mount.Write("check/" + t.Integration.Name)}
+	return action{kind: checkAction, command: t.Mount.Write("check/" + t.Integration.Name), purpose: "The command runs a new check."}
 }
 
 // progressCommand returns the action that shows how a repair stands while the guard allows no login. A check can then only query a directory.
@@ -150,8 +160,10 @@ func (t messageInput) statusCommand() action {
 	return unclassifiedAction(t.Mount.Read("status/" + t.Integration.Name))
 }
 
+const rotatePurpose = "The command starts the rotation."
+
 func rotateCommand(s account.Snapshot, fields ...string) action {
-	return action{kind: rotateAction, command: s.Mount.Write("rotate/"+s.Integration.Name, fields...)}
+	return action{kind: rotateAction, command: s.Mount.Write("rotate/"+s.Integration.Name, fields...), purpose: rotatePurpose}
 }
 
 // retireCommand returns the action that removes the password, unless an application has read it meanwhile. If the password has recent
@@ -161,7 +173,7 @@ func (t messageInput) retireCommand() action {
 	if account.InUse(t.Usage.PasswordReadAt, t.now) {
 		fields = append(fields, forceField)
 	}
-	return action{kind: retireAction, command: t.Mount.Write("retire/"+t.Integration.Name, fields...)}
+	return action{kind: retireAction, command: t.Mount.Write("retire/"+t.Integration.Name, fields...), purpose: "The command removes the password from Vault."}
 }
 
 func (t messageInput) readDirectoryCommand() action {

@@ -14,9 +14,9 @@ import (
 // stopping the applications. Its action never sends a login that Oracle is expected to refuse.
 
 const (
-	setAndStore = "set a new password in Fusion, and store it"
+	setAndStore = "set a new password in Fusion, and store it in Vault"
 	// enterValid is the step for action=adopt. An empty password gets an error that explains how to release the account instead.
-	enterValid = "enter the valid password, or nothing if it is unknown"
+	enterValid = "run the command, which asks for the valid password (enter nothing if it is unknown)"
 	// resetCountClause says how to reset Oracle's count of failed logins. It begins with a lock, because only a locked user can be
 	// unlocked.
 	resetCountClause = "lock and unlock the account or sign in once with the right password"
@@ -32,7 +32,7 @@ func (t messageInput) withStepsWhileAppsStopped(d diagnosis, steps string, a act
 }
 
 func (t messageInput) startApplicationsStep() string {
-	return "Start them when the engine has logged in" + t.unlockDelayClause() + "."
+	return "Start the applications only after the engine has logged in" + t.unlockDelayClause() + "."
 }
 
 // withManualPasswordRepair returns d with a repair in which a person stops the applications and follows steps that end in storing a
@@ -46,12 +46,13 @@ func (t messageInput) withManualPasswordRepair(d diagnosis, steps string, a acti
 	switch {
 	case a.kind == storeUnverifiedAction:
 		// The write sends no login that would show when Oracle accepts the password, so the step itself tells the person to wait.
-		d = d.do(Paragraph(step, t.startApplicationsStep()), a).withFollowUpStep("Before that, update applications that keep a copy.")
+		d = d.do(Paragraph(step, t.startApplicationsStep()), a).withFollowUpStep("Before you start them, update the applications that keep a copy of " +
+			"the password.")
 	case t.domainShowsNoCause() && !t.ReleaseNeedsCountReset(t.now): // the steps have no unlock
-		d = d.do(step, a).withFollowUpStep("Start them when the engine has logged in.")
+		d = d.do(step, a).withFollowUpStep("Start the applications only after the engine has logged in.")
 	default:
 		d = d.do(Paragraph(step, unlockWaitText(t.Snapshot)), a).
-			withFollowUpStep("Update any copies, and start them when the engine has logged in.")
+			withFollowUpStep("Update any copies of the password, and start the applications after the engine has logged in.")
 	}
 
 	d.mayBeLock = t.record.LastLoginResult == account.LoginRefused && !t.isPasswordExpiredOrReplaced()
@@ -63,7 +64,8 @@ func (t messageInput) withManualChangeBeforeExpiry(d diagnosis) diagnosis {
 	if t.Integration.Rotation.IsStandbyAccount {
 		return d.do(sentence(setAndStore), t.target().storeSecretAction())
 	}
-	steps := t.stopApplicationsClause() + ", set a new password in Fusion, store it, also in applications that keep a copy, and start them again"
+	steps := t.stopApplicationsClause() + ", and set a new password in Fusion. Store the password in Vault and in the applications that keep a copy, " +
+		"and start them again"
 	return t.withChangePasswordCommand(d.do(sentence(steps), t.target().storeSecretAction()))
 }
 
@@ -86,7 +88,7 @@ func (t messageInput) unlockDelayClause() string {
 	if t.Policy.UnlockDelay == 0 {
 		return ""
 	}
-	return ": Oracle can reject logins for " + formatDuration(t.Policy.UnlockDelay) + " after an unlock"
+	return ", because Oracle can reject logins for " + formatDuration(t.Policy.UnlockDelay) + " after an unlock"
 }
 
 // unlockWaitText returns a sentence that tells a person to wait for unlock_delay after an unlock, or "" if that delay is zero.
@@ -163,7 +165,7 @@ func (t messageInput) expiredOrReplacedCause() string {
 	case t.ReplacedInOracle():
 		return "somebody has set another password"
 	case status.Expired != oracle.No && t.PasswordExpired(t.now) && t.record.LastLoginResult != account.LoginAccepted:
-		return "by its age the password has expired"
+		return "the password is old enough to have expired"
 	}
 
 	return ""
@@ -201,10 +203,10 @@ func (t messageInput) withoutFutileLogin(d diagnosis) diagnosis {
 	}
 
 	if rotates && t.Ledger.ShowsLockedOrInactive() {
-		return t.withStepsWhileAppsStopped(d, t.unlockStep()+"run a check, and rotate the password when the status says so", t.checkCommand())
+		return t.withStepsWhileAppsStopped(d, t.unlockStep()+"and "+checkClause+". When the status says so, rotate the password", t.checkCommand())
 	}
 	if t.hasActionForThisAccount(d, releaseWithCountResetAction) && t.Ledger.ShowsLockedOrInactive() {
-		return t.withStepsWhileAppsStopped(d, t.unlockStep()+"and run a check, which shows the next step", t.checkCommand())
+		return t.withStepsWhileAppsStopped(d, t.unlockStep()+"and run the command, which shows the next step", t.checkCommand())
 	}
 	if until, waiting := t.Ledger.ActiveUnlockDelayEnd(t.Policy.Limits, t.now); waiting {
 		return t.withStepsWhileAppsStopped(d,
@@ -228,26 +230,28 @@ func (t messageInput) changePasswordUnfinished() bool {
 // would get a password that worked at its last login, and nobody has begun to change it.
 func (t messageInput) disabledInVault() diagnosis {
 	const cause = "The integration is disabled in Vault"
-	const storeFirst = cause + "; store any changed password before you enable it."
+	const storeFirst = cause + ". Store any changed password before you enable the integration."
 	enable := t.target().patch("disabled=false")
 	change := unclassifiedAction(t.Mount.ChangePassword(t.Integration.Name))
 
 	switch {
 	case t.Integration.NoPassword:
-		return because(cause+".").do("When that is safe, enable it again.", enable)
+		return because(cause+".").do("When applications may have access again, run the command to enable the integration.", enable)
 	case t.changePasswordUnfinished() && t.now.Before(t.Integration.PausedUntil):
-		return because(storeFirst+" "+t.pauseText()).do("If nobody is at work on it, run change-password to continue.", change)
+		return because(storeFirst+" "+t.pauseText()).do("If nobody is still working on the password change, run change-password to finish it.", change)
 	case t.changePasswordUnfinished():
 		return because("The integration is still disabled in Vault, because somebody began to change its password and did not finish.").
-			do("Run change-password to continue, which stores any changed password before it enables the integration.", change)
+			do("Run change-password to finish the change. The command will store any changed password before it enables the integration.", change)
 	}
 
 	t.Integration.Disabled = false
 	password := inputFor(t.Snapshot, account.PasswordVerdict(t.Snapshot, t.now), t.now)
 	if password.record.LastLoginResult != account.LoginAccepted || t.PasswordState(t.now) != account.PasswordUsable {
-		return t.withIntegrationDisabledCause(password.diagnoseWithSafeRepair(), storeFirst).note(offerCommandText("To enable it when the login works", enable))
+		return t.withIntegrationDisabledCause(password.diagnoseWithSafeRepair(), storeFirst).note(offerCommandText("To enable the integration when the "+
+			"login works", enable))
 	}
-	return because(cause+".").do("If the password was changed in Fusion, store the new one first; when it is safe, enable the integration.", enable)
+	return because(cause+".").do("If the password was changed in Fusion, store the new one first. When applications may have access again, run the "+
+		"command to enable the integration.", enable)
 }
 
 // withIntegrationDisabledCause adapts d, the diagnosis of a password, to a disabled integration. It puts cause first, and keeps it in the

@@ -12,18 +12,18 @@ import (
 
 // DeadlineAdvice is the advice for a user without a signer whose password Oracle may reject because it has ended password logins. It
 // precedes the usual repair.
-const DeadlineAdvice = passwordLoginsEndedPrefix + "use a signer or client secret."
+const DeadlineAdvice = passwordLoginsEndedPrefix + "switch to tokens from a signer (a private key in Vault) or a client secret."
 
 // SignerDeadlineAdvice is the advice for a user with a signer whose password Oracle may reject because it has ended password logins.
-const SignerDeadlineAdvice = passwordLoginsEndedPrefix + "use tokens and retire the password."
+const SignerDeadlineAdvice = passwordLoginsEndedPrefix + "use tokens and retire the password (remove it from Vault)."
 
-const passwordLoginsEndedPrefix = "Oracle may have ended password logins; if so, "
+const passwordLoginsEndedPrefix = "Oracle may have ended password logins. If so, "
 
 // withPasswordLoginsEndAdvice returns d with a step for the case that Oracle has ended password logins, if that may explain the verdict.
 // The message shows this step before the usual repair.
 func (t messageInput) withPasswordLoginsEndAdvice(d diagnosis) diagnosis {
 	if t.verdict.Reason == account.ReasonPasswordTrouble && t.OnlyPasswordGetsErrors(t.now) {
-		d.passwordLoginsEndedStep = passwordLoginsEndedPrefix + "retire the password."
+		d.passwordLoginsEndedStep = passwordLoginsEndedPrefix + "retire the password (remove it from Vault)."
 		return d
 	}
 
@@ -35,7 +35,7 @@ func (t messageInput) withPasswordLoginsEndAdvice(d diagnosis) diagnosis {
 
 	switch {
 	case t.Integration.Rotation.IsStandbyAccount: // a standby's snapshot does not show whether the pair has a signer
-		d.passwordLoginsEndedStep = passwordLoginsEndedPrefix + "only tokens help."
+		d.passwordLoginsEndedStep = passwordLoginsEndedPrefix + "applications must switch to tokens."
 	case t.Token == nil:
 		d.passwordLoginsEndedStep = DeadlineAdvice
 		d = d.note("No other user has logged in by password since the rejection.")
@@ -51,10 +51,10 @@ func (t messageInput) passwordLoginsEnded() diagnosis {
 	due := t.NextPasswordCheckAt(t.now)
 	triesAgain := !due.IsZero() && !t.HeldIndefinitely(t.now)
 
-	cause := t.loginRejectedClause() + ", but accepts its token"
+	cause := t.loginRejectedClause() + " by password, but accepts the user's token"
 	d := t.withChangedElsewhereRepair(because(cause + t.passwordRefusalCauseClause()).note(t.migrationNote()))
 	if t.assumesPasswordLoginsEnded() {
-		d = t.withMoveToTokensRepair(because(cause + ", so Oracle has probably ended password logins here."))
+		d = t.withMoveToTokensRepair(because(cause + ". Oracle has probably ended password logins on this pod."))
 		d.step += " If other passwords still work, follow the runbook instead."
 		if !triesAgain && !t.passwordUnused {
 			d = t.withReleaseAlternative(d)
@@ -63,7 +63,7 @@ func (t messageInput) passwordLoginsEnded() diagnosis {
 	}
 
 	if triesAgain {
-		d = d.note(fmt.Sprintf("A lock looks the same, so the engine tries the password once more on %s.", clock.Stamp(due)))
+		d = d.note(fmt.Sprintf("A locked account would look the same, so the engine tries the password once more on %s.", clock.Stamp(due)))
 	}
 	return d.note(t.tryKnownPasswordsNote(false))
 }
@@ -76,23 +76,23 @@ func (t messageInput) assumesPasswordLoginsEnded() bool {
 // withMoveToTokensRepair returns d with the next step away from a password that Oracle no longer accepts. Its action retires the password
 // only once applications read tokens, because retire/ refuses before that, and because the status is ok afterwards.
 func (t messageInput) withMoveToTokensRepair(d diagnosis) diagnosis {
-	move := "Let applications read " + t.tokenPath()
+	move := "Let applications read tokens from " + t.tokenPath()
 	switch {
 	case t.passwordUnused:
 		return d.do(move+", then retire the password.", t.retireCommand())
 	case t.ReadersLeftRefusedPassword(t.now):
-		return d.do(move+", then retire the password, which its earlier readers lose for good.", t.retireCommand())
+		return d.do(move+", then retire the password. Applications that used to read the password lose it permanently.", t.retireCommand())
 	}
-	return d.do(move+", and run the command, which shows the next step.", t.statusCommand()).note(t.migrationNote())
+	return d.do(move+". Then run the command, which shows the next step.", t.statusCommand()).note(t.migrationNote())
 }
 
 // passwordRefusalCauseClause returns the end of a sentence that says why Oracle may refuse only the password before password_end_date.
 func (t messageInput) passwordRefusalCauseClause() string {
 	switch {
 	case !t.SuspectsPasswordLoginsEnded(t.now):
-		return ", so probably somebody set another password."
+		return ". Somebody has probably set another password."
 	case t.prefersRetirement():
-		return ", so Oracle may have ended password logins."
+		return ". Oracle may have ended password logins."
 	}
 	return "." // withPasswordLoginsEndAdvice adds that Oracle may have ended password logins, and what to do then
 }
@@ -100,28 +100,28 @@ func (t messageInput) passwordRefusalCauseClause() string {
 // withReleaseAlternative returns d with a release as another repair. The engine has stopped trying the password, so only a release can show
 // whether Oracle accepts it again.
 func (t messageInput) withReleaseAlternative(d diagnosis) diagnosis {
-	d.step += " If Oracle accepts passwords again, release the account instead."
+	d.step += " If Oracle accepts passwords again, release the hold, so that the engine retries the password."
 
 	release := diagnosis{action: t.target().release()}
 	if t.ReleaseNeedsCountReset(t.now) {
-		release = t.withStepsWhileAppsStopped(release, resetCountClause+", and confirm that to the engine", t.target().releaseWithCountReset())
+		release = t.withStepsWhileAppsStopped(release, resetCountClause+", and "+confirmResetClause, t.target().releaseWithCountReset())
 	}
-	return d.note(release.alternativeRepairText("To release the account"))
+	return d.note(release.alternativeRepairText("To release the hold"))
 }
 
 // isolatedRefusalRepairNote returns the repair for the case that Oracle rejects only this user's password, while other users of the pod still
 // log in with theirs.
 func (t messageInput) isolatedRefusalRepairNote() string {
 	repair := t.withManualPasswordRepair(diagnosis{}, t.unlockStep()+"and store the valid password", t.target().storeFromFileAction())
-	return "If other users still log in by password, only this one needs a repair. " + repair.alternativeRepairText("To store the password")
+	return "If other users still log in by password, only this user needs a fix. " + repair.alternativeRepairText("To store the password")
 }
 
 func (t messageInput) tokenPath() string { return t.Mount.Path("token/" + t.Integration.Name) }
 
 // migrationNote returns the advice to use tokens in place of the password.
 func (t messageInput) migrationNote() string {
-	return offerCommandText("If Oracle has ended password logins, let applications read "+t.tokenPath()+
-		"; when none needs the password any more", t.retireCommand())
+	return offerCommandText("If Oracle has ended password logins, let applications read tokens from "+t.tokenPath()+
+		". When no application needs the password any more", t.retireCommand())
 }
 
 // newPasswordRefused reports whether Oracle refused at least two different passwords, or a password that the engine has just set.

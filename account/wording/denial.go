@@ -11,7 +11,7 @@ import (
 
 // stopSendersClause is the step before an unlock. It names only the applications that send the password, because those that read
 // tokens cause no lock and can keep running.
-const stopSendersClause = "stop all applications that send its password"
+const stopSendersClause = "Stop all applications that send the user's password"
 
 // DenialText says why the guard does not allow a login, and what to do in Oracle. It contains no command, so it can be stored.
 func DenialText(d lockout.Decision) string {
@@ -20,22 +20,22 @@ func DenialText(d lockout.Decision) string {
 		return fmt.Sprintf("another login of this user may be running until %s, and only one may run at a time", clock.Stamp(d.Until))
 	case lockout.DenyHeld:
 		return fmt.Sprintf("Oracle rejected the last login, so the engine does not log in again until %s, "+
-			"unless it gets a release or another password",
+			"unless you release the hold or store another password",
 			clock.Stamp(d.Until))
 	case lockout.DenyHeldForPerson:
-		return "Oracle rejected the last logins, so the engine waits for another password, or for a release"
+		return "Oracle rejected the last logins, so the engine has stopped logging in until you store another password or release the hold"
 	case lockout.DenyUnansweredTooOften:
 		if d.Until.IsZero() {
-			return "the last logins got no response and may count as failed, so the engine waits for a release"
+			return "the last logins got no response and may count as failed, so the engine has stopped logging in until you release the hold"
 		}
-		return "the last logins got no response and may count as failed, so the engine waits until " + clock.Stamp(d.Until) + ", or for a release"
+		return "the last logins got no response and may count as failed, so the engine waits until " + clock.Stamp(d.Until) + ", unless you release the hold"
 	case lockout.DenyPasswordRefused:
-		return fmt.Sprintf("Oracle rejected this password before, so it is held until %s: write the right one", clock.Stamp(d.Until))
+		return fmt.Sprintf("Oracle rejected this password before, so the engine does not try it again until %s. Write the right password", clock.Stamp(d.Until))
 	case lockout.DenyLocked:
-		return "the directory shows that the account is locked: " + stopSendersClause + ", and unlock it in Fusion or in the identity " +
-			"domain, after which Oracle can reject the right password for about an hour"
+		return "the directory shows that the account is locked. " + stopSendersClause + ", and unlock the account in Fusion or in the identity domain. " +
+			"After the unlock, Oracle can reject the right password for about an hour"
 	case lockout.DenyLastAttempt:
-		return "the directory shows that one more failed login locks the account: " + stopSendersClause + ", then " + resetCountClause
+		return "the directory shows that one more failed login locks the account. " + stopSendersClause + ", then " + resetCountClause
 	case lockout.DenyAccountUnable:
 		return "the directory shows a reason why the login would fail"
 	case lockout.DenyUnlockedWaiting:
@@ -48,12 +48,12 @@ func DenialText(d lockout.Decision) string {
 		}
 		return fmt.Sprintf("a rotation is running, and the engine finds out which password is valid after %s", clock.Stamp(d.Until))
 	case lockout.DenyRefusedInARow:
-		return fmt.Sprintf("the last %d logins failed or got no response, and about five lock an account; "+
-			"%s, then %s, so that Oracle counts from 0 again%s", lockout.MaxInARow, stopSendersClause, resetCountClause, operatorBudgetWaitClause(d))
+		return fmt.Sprintf("the last %d logins failed or got no response, and about five failed logins lock an account. %s. To reset Oracle's "+
+			"failed-login counter, %s%s", lockout.MaxInARow, stopSendersClause, resetCountClause, operatorBudgetWaitClause(d))
 	case lockout.DenyPasswordReplaced:
-		return fmt.Sprintf("a rotation replaced this password on %s, and another one has worked since", clock.Stamp(d.PasswordReplacedAt))
+		return fmt.Sprintf("a rotation replaced this password on %s, and another password has worked since", clock.Stamp(d.PasswordReplacedAt))
 	case lockout.DenyOperatorBudget:
-		return fmt.Sprintf("operator_login_budget is used up: try again after %s", clock.Stamp(d.Until))
+		return fmt.Sprintf("operators have used up their failed logins (operator_login_budget), so try again after %s", clock.Stamp(d.Until))
 	case lockout.Allowed:
 	}
 
@@ -76,13 +76,13 @@ func DenialTextFor(o account.PasswordOwner, d lockout.Decision, side account.Sid
 	remedy := ""
 	switch d.Denial { //nolint:exhaustive // the others end by themselves, or by another password
 	case lockout.DenyHeldForPerson, lockout.DenyUnansweredTooOften:
-		remedy = "; a wrong password can lock the account, but if the stored one is right, run `" + t.release().command + "`"
+		remedy = ". A wrong password can lock the account. If the stored password is right, run `" + t.release().command + "`"
 	case lockout.DenyRefusedInARow:
-		remedy = "; if the stored password is right, then run `" + t.releaseWithCountReset().command +
-			"`, and otherwise send count_reset=true with action=adopt"
+		remedy = ". Afterwards, if the stored password is right, run `" + t.releaseWithCountReset().command +
+			"`. Otherwise, send count_reset=true with action=adopt"
 	case lockout.DenyLastAttempt:
 		if o.Kind == account.OwnerIntegration {
-			return DenialText(d) + "; if the directory is wrong, remove it with `" + t.patch("directory=null").command + "`"
+			return DenialText(d) + ". If the directory is wrong, remove it with `" + t.patch("directory=null").command + "`"
 		}
 		remedy = statusAdvice(o)
 	case lockout.DenyLocked, lockout.DenyAccountUnable, lockout.DenyRotationUnderWay, lockout.DenyPasswordRefused, lockout.DenyHeld:
@@ -115,27 +115,27 @@ func TokenDenialText(o account.PasswordOwner, d lockout.Decision, side account.S
 	release := "run `" + ownerTarget(o, side).releaseWithCountReset().command + "`"
 	switch {
 	case d.Denial != lockout.DenyRefusedInARow:
-		return DenialText(d) + "; then repeat the write"
+		return DenialText(d) + ". Then repeat the write"
 	case stored:
-		return DenialText(d) + "; then " + release + ", and repeat the write"
+		return DenialText(d) + ". Then " + release + ", and repeat the write"
 	}
-	return DenialText(d) + "; then repeat the write with " + skipVerifyField + ", and " + release
+	return DenialText(d) + ". Then repeat the write with " + skipVerifyField + ", and " + release
 }
 
 // passwordWriteDenialText explains the denial of a new password. writeWith returns a clause that says how to write it with a further field.
 func passwordWriteDenialText(o account.PasswordOwner, d lockout.Decision, side account.Side, writeWith func(field string) string) string {
 	t := ownerTarget(o, side)
-	store := "; if you are sure of this password, " + writeWith(skipVerifyField) + ", which stores it without a login"
+	store := ". If you are sure of this password, " + writeWith(skipVerifyField) + ", which stores it without a login"
 	switch d.Denial { //nolint:exhaustive // after the others, the engine verifies the password by itself
 	case lockout.DenyRotationUnderWay, lockout.DenyPasswordReplaced:
 		return DenialTextFor(o, d, side)
 	case lockout.DenyPasswordRefused:
 		if o.Kind == account.OwnerIntegration {
-			return DenialText(d) + "; if Oracle should accept this one by now, " + writeWith("retry_refused=true")
+			return DenialText(d) + ". If Oracle should accept this password by now, " + writeWith("retry_refused=true")
 		}
-		store += ", then run `" + t.release().command + "`"
+		store += ". Then run `" + t.release().command + "`"
 	case lockout.DenyRefusedInARow:
-		store += ", then run `" + t.releaseWithCountReset().command + "`"
+		store += ". Then run `" + t.releaseWithCountReset().command + "`"
 	}
 
 	return DenialText(d) + store
@@ -148,7 +148,7 @@ func ReleaseCommand(o account.PasswordOwner, side account.Side) string {
 
 // statusAdvice returns the end of a sentence that refers to the owner's status, which has the next step.
 func statusAdvice(o account.PasswordOwner) string {
-	return "; for the next step, run `" + shell.AnyMount.Read(o.StatusPath()) + "`"
+	return ". For the next step, run `" + shell.AnyMount.Read(o.StatusPath()) + "`"
 }
 
 // ownerTarget returns the commandTarget for one of the owner's accounts, with shell.AnyMount for the mount.

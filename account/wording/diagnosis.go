@@ -21,10 +21,10 @@ type Advice struct {
 const (
 	// softWordLimit is the number of words up to which further causes and notes are added to a message. The effect, the first cause and the
 	// step are included even if they exceed it.
-	softWordLimit = 50
+	softWordLimit = 62
 	// hardWordLimit is the number of words above which even the first cause moves from the message to the warnings. Steps and risks always
 	// stay in the message.
-	hardWordLimit = 60
+	hardWordLimit = 75
 )
 
 // A diagnosis holds the parts of an Advice. Each text consists of whole sentences, or is empty.
@@ -120,21 +120,22 @@ func (d diagnosis) note(notes ...string) diagnosis {
 // withAdminRequiredNotice returns d with a step that names the administrator, if an operator may not run the action.
 func (d diagnosis) withAdminRequiredNotice(mount shell.Mount) diagnosis {
 	if mount.NeedsAdministrator(d.action.command) && d.step != "" && d.action.kind != enableSignerAction {
-		d.step += " The command needs a Vault administrator."
+		d.step += " Only a Vault administrator can run the command."
 	}
 	return d
 }
 
 // The steps that a message shows if its action is the agent's command change-password.
 const (
-	repairStep   = "Run change-password before you change anything in Fusion."
-	expiryStep   = "Change it with change-password, before you do anything in Fusion."
-	reminderStep = "Change it with this command, before you do anything in Fusion."
+	repairStep = "Run change-password before you change anything in Fusion."
+	expiryStep = repairStep + " The command guides you through replacing the password."
 )
 
-// unlockIncludedNote says that change-password also guides a person through an unlock. It follows the step if the account may merely be
-// locked.
-const unlockIncludedNote = "It also leads through an unlock."
+// The notes that follow repairStep, and say what change-password does. The second is for an account that may merely be locked.
+const (
+	guidedRepairNote   = "The command guides you through the fix."
+	unlockIncludedNote = "The command guides you through a password change, or through an unlock if the user is only locked."
+)
 
 // withoutAgentPrefix begins the warning that has the repair for people who cannot run change-password.
 const withoutAgentPrefix = "Without the agent: "
@@ -149,7 +150,7 @@ func WarningsForAgentUsers(warnings []string) []string {
 func (d diagnosis) advice() Advice {
 	// If change-password can guide the repair, it becomes the action, and the manual repair becomes a warning.
 	var warnings []string
-	offersUnlock := d.changePasswordCommand != "" && d.changePasswordStep == "" && d.mayBeLock
+	showsRepairStep := d.changePasswordCommand != "" && d.changePasswordStep == ""
 	if d.changePasswordCommand != "" {
 		if d.action.kind != noAction {
 			warnings = append(warnings, withoutAgentPrefix+d.alternativeRepairText("To store the password"))
@@ -176,11 +177,13 @@ func (d diagnosis) advice() Advice {
 		}
 	}
 
-	// The note about an unlock, the other warnings and the quotation are added only after the causes, so that their words do not push a
+	// The note about change-password, the other warnings and the quotation are added only after the causes, so that their words do not push a
 	// cause out under softWordLimit.
 	others = d.otherWarnings
-	if offersUnlock {
+	if showsRepairStep && d.mayBeLock {
 		notes = append(notes, unlockIncludedNote)
+	} else if showsRepairStep {
+		notes = append(notes, guidedRepairNote)
 	}
 
 	// A long message loses its causes, the least general first. The reason of the status still names one.
@@ -194,6 +197,10 @@ func (d diagnosis) advice() Advice {
 		causes = []string{d.shortCause}
 	}
 
+	if d.needsPurpose() && wordCountOutsideBrackets(message(d.action.purpose)) <= softWordLimit {
+		notes = append(notes, d.action.purpose)
+	}
+
 	quote = d.quote
 	for _, note := range nonEmptyTexts(d.notes) {
 		hasCommand := strings.Contains(note, commandPrefix)
@@ -204,6 +211,11 @@ func (d diagnosis) advice() Advice {
 		}
 	}
 	return Advice{Message: message(), RepairCommand: d.action.command, Warnings: nonEmptyTexts(warnings)}
+}
+
+// needsPurpose reports whether d has a command that its steps do not explain.
+func (d diagnosis) needsPurpose() bool {
+	return d.action.purpose != "" && d.step != "" && !strings.Contains(d.step+d.followUpStep, "command")
 }
 
 func wordCount(text string) int { return strings.Count(text, " ") + 1 }

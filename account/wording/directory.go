@@ -3,6 +3,7 @@ package wording
 import (
 	"cmp"
 	"fmt"
+	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -14,10 +15,11 @@ import (
 // RightsAdvice returns the repair for a directory that lacks the rights for its requests to Oracle.
 func RightsAdvice(kind oracle.DirectoryKind) string {
 	if kind == oracle.FusionDirectory {
-		return "grant a role with the privilege Use REST Service - Identity Integration (ASE_REST_SERVICE_ACCESS_IDENTITY_INTEGRATION_PRIV); " +
-			"if the user has it, let Vault's outgoing address pass location-based access and any firewall"
+		return "grant a role with the privilege Use REST Service - Identity Integration (ASE_REST_SERVICE_ACCESS_IDENTITY_INTEGRATION_PRIV). If the " +
+			"user already has the privilege, allow Vault's outgoing address in location-based access and in any firewall"
 	}
-	return "grant the client the app role User Administrator, without which it gets no scope, and allow its application the grant Client credentials"
+	return "give the client the app role User Administrator, because it gets no scope otherwise, and enable the grant type Client credentials in its " +
+		"application"
 }
 
 // directoryTarget returns the commandTarget for the user or client with which the directory itself logs in.
@@ -89,7 +91,7 @@ func diagnoseDirectory(d account.Directory, h account.DirectoryHealth, reason ac
 		if h.State == account.DirectoryUnchecked {
 			cause = "The directory responds again after a fault, but has not been queried since."
 		}
-		return because(cause).do("The next check of an integration with this directory does it.", action{})
+		return because(cause).do("The engine queries the directory at the next check of an integration that uses it.", action{})
 	case account.DirectoryReasonUnresolved, account.DirectoryReasonHeld, account.DirectoryReasonRejected:
 		if d.HasUnsettledRotation {
 			return directoryRotating(d)
@@ -104,8 +106,8 @@ func diagnoseDirectory(d account.Directory, h account.DirectoryHealth, reason ac
 	if h.BlockedByFirewall {
 		return because("A firewall blocks the directory"+detail+".").do(sentence(firewallAdvice), action{})
 	}
-	return because("The directory did not respond"+detail+".").
-		do(fmt.Sprintf("Check whether %s is in maintenance, and then url, ca_cert and the network.", oracle.Host(d.URL)), action{})
+	return because("The directory that the engine uses to manage Oracle users is unavailable"+detail+".").
+		do(fmt.Sprintf("Check whether %s is in maintenance. If not, check the network and the directory's url and ca_cert.", oracle.Host(d.URL)), action{})
 }
 
 // directoryEffect returns the sentence with which the message of a directory begins, or "" if the directory has no problem.
@@ -114,9 +116,9 @@ func directoryEffect(d account.Directory, state account.DirectoryState) string {
 	case state == account.DirectoryOK || state == account.DirectoryUnchecked:
 		return ""
 	case d.HasWatchedUsers:
-		return "Watched users cannot be seen, so their locks go unnoticed, and no password can be rotated."
+		return "Watched users cannot be seen in Oracle, so the engine would not notice if they were locked. No password can be rotated either."
 	}
-	return "Applications do not notice, but their passwords cannot be rotated."
+	return "Applications are not affected, but their passwords cannot be rotated."
 }
 
 // directoryRotating returns the diagnosis for a directory whose own password is being rotated.
@@ -126,7 +128,7 @@ func directoryRotating(d account.Directory) diagnosis {
 	if d.Phase == account.PhaseUnresolved {
 		return directoryTarget(d).withUnresolvedRotationRepair(open, true)
 	}
-	return open.do("The engine finishes it by itself, or at once after a release.", directoryTarget(d).release())
+	return open.do("The engine finishes the rotation by itself. To finish the rotation now, run the command.", directoryTarget(d).release())
 }
 
 // directoryRefused returns the diagnosis for a directory whose own logins failed.
@@ -134,31 +136,33 @@ func directoryRefused(d account.Directory, h account.DirectoryHealth, hold locko
 	consequence := ""
 	switch {
 	case hold.Held && hold.Until.IsZero():
-		consequence = ", so the engine does not log in again by itself"
+		consequence = ", so the engine has stopped logging in"
 	case hold.Held:
-		consequence = ", so the engine does not log in again before " + clock.Stamp(hold.Until)
+		consequence = ", so the engine has stopped logging in until " + clock.Stamp(hold.Until)
 	}
 
 	release := directoryTarget(d).release()
-	another := offerCommandText("To store another one", directoryTarget(d).storeFromFileAction())
+	another := offerCommandText("To store another secret", directoryTarget(d).storeFromFileAction())
 	if h.StateOf(d) != account.DirectoryRejected {
 		return because(fmt.Sprintf("Logins of %s failed or got no response%s.", d.UserOrClientID, consequence)).
-			do("If the stored secret is right, release the hold.", release).
+			do("If the stored secret is right, "+releaseClause+".", release).
 			note(another)
 	}
 
 	// A pod with an outage also rejects the login of a fusion directory, so the advice asks for the directory's password only after a
 	// second login has failed.
-	rejected := because(fmt.Sprintf("Oracle rejected the login of %s%s%s.", d.UserOrClientID, detail, consequence))
-	step := "Store the right secret."
+	rejected := because(fmt.Sprintf("Oracle rejected the login of the directory's user %s%s%s.", d.UserOrClientID, detail, consequence))
+	store := "store the right " + strings.ReplaceAll(directoryTarget(d).secretField, "_", " ") + " with the command"
+	step := sentence(store)
 	switch {
 	case d.Kind != oracle.FusionDirectory, d.PasswordExpiry.Expired(now), d.PasswordsMayHaveEnded:
 	case hold.RefusedLogins <= 1:
-		return rejected.do("Unless somebody has changed that password, release the hold.", release).note(another)
+		return rejected.do("If nobody has changed this user's password, run the command to release the hold, so that the engine tries again.",
+			release).note(another)
 	default:
-		step = "If the whole pod was failing, release the hold when it works. Otherwise, store the right secret."
+		step = "If the whole pod was failing, release the hold when the pod works, so that the engine logs in again. Otherwise, " + store + "."
 	}
-	return rejected.do(step, directoryTarget(d).storeSecretAction()).note(offerCommandText("If the stored one is right", release))
+	return rejected.do(step, directoryTarget(d).storeSecretAction()).note(offerCommandText("If the stored secret is right", release))
 }
 
 // withDirectoryRemovalAdvice returns diagnosed with the repair for a pod without password logins, if the directory's
@@ -184,6 +188,6 @@ func withDirectoryCountReset(diagnosed diagnosis, d account.Directory, h account
 		return diagnosed.do(countResetStep, release)
 	}
 
-	return diagnosed.do(sentence(resetCountClause+", then enter that password"), directoryTarget(d).enterPasswordAction(countResetField)).
+	return diagnosed.do(sentence(resetCountClause+", then enter the right password"), directoryTarget(d).enterPasswordAction(countResetField)).
 		note(offerCommandText("If the stored password is right after all", release))
 }

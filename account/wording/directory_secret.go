@@ -27,11 +27,11 @@ func DirectoryExpiryAdvice(mount shell.Mount, name string, expiry, now time.Time
 func directoryExpiring(mount shell.Mount, name string, expiry, now time.Time) diagnosis {
 	verb := "expires"
 	if !now.Before(expiry) {
-		verb = "expired"
+		verb = "probably expired"
 	}
-	return because(fmt.Sprintf("Rotations need the own password of the directory %s, which by its age %s on %s.", name, verb, clock.Stamp(expiry))).
+	return because(fmt.Sprintf("The directory %s logs in to Oracle to rotate passwords, and its own password %s on %s.", name, verb, clock.Stamp(expiry))).
 		withEffect(notAffectedYetEffect).
-		do("Rotate it, or give the directory a policy that rotates it.", rotateDirectoryAction(mount, name))
+		do("Run the command to rotate the directory's password, or give the directory a policy with a rotation schedule.", rotateDirectoryAction(mount, name))
 }
 
 // DirectoryRotationErrorText returns a clause that says why the last rotation of the directory's own password failed, and what to do about it.
@@ -47,7 +47,7 @@ func DirectoryRotationErrorText(d account.Directory) string {
 func directoryRotationFailed(d account.Directory, now time.Time) diagnosis {
 	failed := because("The directory's own password was not rotated: "+DirectoryRotationErrorText(d)+".").
 		withEffect(notAffectedYetEffect).
-		do("Solve that, then rotate it again.", rotateDirectoryAction(d.Mount, d.Name))
+		do("When the cause is fixed, run the command to rotate the password.", rotateDirectoryAction(d.Mount, d.Name))
 	if d.PasswordExpiry.InWarningPeriod(now) {
 		return failed.note(directoryExpiring(d.Mount, d.Name, d.PasswordExpiry.Expiry, now).causes...)
 	}
@@ -58,13 +58,13 @@ func directoryRotationFailed(d account.Directory, now time.Time) diagnosis {
 func directoryExpiryUnknown(d account.Directory) diagnosis {
 	return undated(d.UserOrClientID, d.PasswordExpiry.Expiry, directoryTarget(d)).
 		withEffect("Applications are not affected, but rotations may stop.").
-		note(offerCommandText("To replace it", rotateDirectoryAction(d.Mount, d.Name)), acceptUnknownExpiryNote(directoryTarget(d)))
+		note(offerCommandText("To replace the password", rotateDirectoryAction(d.Mount, d.Name)), acceptUnknownExpiryNote(directoryTarget(d)))
 }
 
 // directorySecretOld returns the diagnosis for a directory whose client secret is near or past the policy's limit.
 func directorySecretOld(d account.Directory) diagnosis {
 	return because(secretDueText("the client secret of the directory "+d.Name, d.SecretExpiry)).
 		withEffect("Applications are not affected.").
-		do("Regenerate it in the identity domain, and store the new one at once, because the old one stops working.",
+		do("Regenerate the secret in the identity domain. The old secret then stops working, so store the new secret at once with the command.",
 			directoryTarget(d).storeSecretAction())
 }

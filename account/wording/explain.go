@@ -114,7 +114,7 @@ func (t messageInput) withStaleStatusCaveats(d diagnosis) diagnosis {
 const (
 	lastAttemptCause = "One more failed login locks the account."
 	mayLockCause     = "One more failed login may lock the account."
-	countResetStep   = "Lock and unlock the account or sign in once with the right password, then confirm that to the engine."
+	countResetStep   = "Lock and unlock the account or sign in once with the right password. Then " + confirmResetClause + "."
 )
 
 // withNearLockoutRepair returns d, or the repair that must come first if the account is so near a lock that the guard allows no login.
@@ -137,15 +137,15 @@ func (t messageInput) withNearLockoutRepair(d diagnosis) diagnosis {
 
 // renewAndReset has the steps for an account that is one failed login from a lock, and whose stored password has expired, must be changed
 // or was replaced.
-const renewAndReset = "set a password in Fusion if necessary, " + resetCountClause + ", and store it"
+const renewAndReset = "set a password in Fusion if necessary, " + resetCountClause + ", and store the password"
 
 // withOneAttemptLeftRepair returns d with the repair for an account whose directory shows one attempt left.
 func (t messageInput) withOneAttemptLeftRepair(d diagnosis) diagnosis {
 	switch {
 	case !t.isPasswordExpiredOrReplaced():
-		return t.withStepsWhileAppsStopped(d, resetCountClause+", and run a check", t.checkCommand())
+		return t.withStepsWhileAppsStopped(d, resetCountClause+", and "+checkClause, t.checkCommand())
 	case d.action.kind == rotateAction:
-		return t.withStepsWhileAppsStopped(d, resetCountClause+", and run a check, which shows the next step", t.checkCommand())
+		return t.withStepsWhileAppsStopped(d, resetCountClause+", and run the command, which shows the next step", t.checkCommand())
 	}
 	return t.withManualPasswordRepair(d, renewAndReset, t.storeCommand())
 }
@@ -165,14 +165,14 @@ func (t messageInput) withCountResetRepair(d diagnosis) diagnosis {
 		}
 		return d
 	}
-	d = t.withStepsWhileAppsStopped(d, resetCountClause+", and confirm that to the engine", t.target().releaseWithCountReset()).caution(mayLockCause)
+	d = t.withStepsWhileAppsStopped(d, resetCountClause+", and "+confirmResetClause, t.target().releaseWithCountReset()).caution(mayLockCause)
 	adopt := t.target().reconcile(adoptAction, "action=adopt", "password=@FILE", countResetField)
 	d.notes = slices.Concat([]string{offerCommandText("If another password is valid", adopt)}, d.notes)
 	return t.withAdviceIfReleaseFailed(d)
 }
 
 func (t messageInput) pauseText() string {
-	return fmt.Sprintf("Paused until %s: %s.", clock.Stamp(t.Integration.PausedUntil), t.Integration.PauseReason)
+	return fmt.Sprintf("Checks are paused until %s: %s.", clock.Stamp(t.Integration.PausedUntil), t.Integration.PauseReason)
 }
 
 // releaseWholePodAdvice returns a sentence with the command that resumes logins for all users of a pod, if an outage may have left this
@@ -187,7 +187,7 @@ func (t messageInput) releaseWholePodAdvice() string {
 }
 
 // scheduledStep is the step for an unverified password or token if the guard allows the next check.
-const scheduledStep = "The next scheduled check verifies it, or you can check it now."
+const scheduledStep = "Wait for the next scheduled check, or run the command to check now."
 
 // neverChecked returns the diagnosis for a password or token that has not been verified.
 func (t messageInput) neverChecked() diagnosis {
@@ -195,7 +195,7 @@ func (t messageInput) neverChecked() diagnosis {
 		return t.tokenNeverChecked()
 	}
 	if t.PasswordExpired(t.now) {
-		expired := because("This password has not been verified yet, and by its age it expired on " + t.ExpiryTimeText() + ".")
+		expired := because("This password has not been verified yet, and it probably expired on " + t.ExpiryTimeText() + ".")
 		return t.withExpiredPasswordRepair(expired).note(wrongDateNote)
 	}
 
@@ -203,7 +203,7 @@ func (t messageInput) neverChecked() diagnosis {
 	status, _ := t.Ledger.FreshStatus()
 	storedOnceWorked := t.Integration.Rotation.StoredPasswordEverWorked
 	if t.Ledger.PasswordDateChanged(status) && storedOnceWorked {
-		d = because(fmt.Sprintf("The directory shows that a password was set on %s, and the stored one has not been verified since.",
+		d = because(fmt.Sprintf("The directory shows that a password was set on %s, and the stored password has not been verified since.",
 			clock.Stamp(status.PasswordSetAt)))
 	}
 
@@ -217,11 +217,11 @@ func (t messageInput) neverChecked() diagnosis {
 		// The directory does not know the user. Any other problem that it shows would have led to another reason.
 		return t.noSuchUser().withLeadingCause(d.causes[0])
 	case engine.Until.IsZero():
-		return d.do("After the last failed logins the engine does not log in by itself, so release the hold.", t.target().release())
+		return d.do("After the last failed logins, the engine does not log in by itself. "+sentence(releaseClause), t.target().release())
 	case operator.Denial == lockout.Allowed:
-		return d.do("The engine logs in after "+clock.Stamp(engine.Until)+", or at once if you release the hold.", t.target().release())
+		return d.do("The engine logs in after "+clock.Stamp(engine.Until)+", or at once if you run the command to release the hold.", t.target().release())
 	}
-	return d.do("After the last failed logins, no login is allowed before "+clock.Stamp(engine.Until)+"; the engine verifies it then.", action{})
+	return d.do("After the last failed logins, no login is allowed before "+clock.Stamp(engine.Until)+". The engine verifies the password then.", action{})
 }
 
 // loginRejectedClause returns the clause that says that Oracle refuses the password. If the engine has not seen that itself, the clause says so.
@@ -236,12 +236,12 @@ func (t messageInput) loginRejectedClause() string {
 func (t messageInput) unexplainedRefusal() diagnosis {
 	if r := t.Integration.Rotation; r.Phase == account.PhaseSent && !r.Pair && t.now.Before(r.SendDeadline) {
 		// The directory may already describe the new password, so it does not explain the refusal.
-		return because(t.loginRejectedClause()+".").do("A rotation is replacing that password, so wait for its result.", action{})
+		return because(t.loginRejectedClause()+".").do("A rotation is replacing the password, so wait for the rotation's result.", action{})
 	}
 
 	if t.PointsToSignOnPolicy() && !t.PasswordLoginsMayHaveEnded(t.now) {
-		d := because(t.loginRejectedClause() + ", but the directory counted no failed login, which points to an outage, location-based access " +
-			"or a second factor (MFA).")
+		d := because(t.loginRejectedClause() + ", but the directory counted no failed login. The likely cause is an outage, location-based access or a " +
+			"second factor (MFA).")
 		return t.withUnexplainedRefusalRepair(d).note(t.tryKnownPasswordsNote(false))
 	}
 
@@ -251,21 +251,21 @@ func (t messageInput) unexplainedRefusal() diagnosis {
 		return t.withUnexplainedRefusalRepair(d).note(t.tryKnownPasswordsNote(false))
 	}
 
-	d.causes = append(d.causes, "The account may be locked or disabled, or its password changed or expired.")
+	d.causes = append(d.causes, "The account may be locked or disabled, or its password may have been changed or have expired.")
 	return t.withUnexplainedRefusalRepair(d).note(t.tryKnownPasswordsNote(false), otherRefusalCausesNote)
 }
 
 // otherRefusalCausesNote names the causes of a 401 that have nothing to do with the password or the account.
-const otherRefusalCausesNote = "A sign-on policy that asks for a second factor (MFA), or a pod that rejects all logins for a while, looks the same."
+const otherRefusalCausesNote = "Other possible causes are a sign-on policy that asks for a second factor (MFA), and a pod that rejects all logins for a while."
 
 // refusedPastAge returns the diagnosis for a 401 to a password that is older than its maximum age.
 func (t messageInput) refusedPastAge() diagnosis {
-	d := because(t.loginRejectedClause() + ", and by its age the password expired on " + t.ExpiryTimeText() + ".")
+	d := because(t.loginRejectedClause() + ", whose password probably expired on " + t.ExpiryTimeText() + ".")
 	return t.withExpiredPasswordRepair(d).note(t.tryKnownPasswordsNote(true))
 }
 
 // storageCause is the cause in the status of a mount whose storage refuses writes.
-const storageCause = "Vault's storage refuses the engine's writes, so it can neither check nor rotate."
+const storageCause = "Vault's storage refuses the engine's writes, so the engine cannot run checks or rotations."
 
 // unlocked returns the diagnosis for the delay after an unlock: how the engine learned of the unlock, and when it logs in next.
 func (t messageInput) unlocked() diagnosis {
@@ -282,7 +282,7 @@ func (t messageInput) unlocked() diagnosis {
 		}
 		d = d.do(t.waitAfterUnlockStep(), progress).withFollowUpStep(t.retryAfterUnlockText(until))
 	} else {
-		d = d.do("The engine logs in with the next check, or at once if you release the hold.", t.target().release())
+		d = d.do("The engine logs in with the next check, or at once if you run the command to release the hold.", t.target().release())
 	}
 
 	d = t.withAdviceIfReleaseFailed(d)
@@ -310,9 +310,9 @@ func (t messageInput) waitAfterUnlockStep() string {
 
 // retryAfterUnlockText returns a sentence that says when the next login after an unlock takes place: at until, when the unlock delay ends.
 func (t messageInput) retryAfterUnlockText(until time.Time) string {
-	when := "It tries at " + clock.Stamp(until)
+	when := "The engine tries at " + clock.Stamp(until)
 	if until.Before(t.Integration.PausedUntil) {
-		when = "Checks are paused, so run one at " + clock.Stamp(until)
+		when = "Checks are paused, so run the command to check the account at " + clock.Stamp(until)
 	}
 	return when + t.unlockDelayClause() + "."
 }
@@ -337,16 +337,16 @@ func (t messageInput) unlockDelayCause() string {
 	case t.Ledger.RefusedSince(t.Ledger.UnblockedAt) && t.record.LastLoginResult == account.LoginRefused:
 		return t.loginRejectedClause() + "."
 	case byTime && status.Rules == (oracle.PasswordAndLockRules{}):
-		return fmt.Sprintf("The lock of %s may have ended; the directory still shows it, and its rules cannot be read.", user)
+		return fmt.Sprintf("The lock of %s may have ended. The directory still shows the lock, and the domain's lock rules cannot be read.", user)
 	case byTime:
-		return fmt.Sprintf("By the domain's rules, the lock of %s has ended.", user)
+		return fmt.Sprintf("According to the identity domain's rules, the lock of %s has ended.", user)
 	case status.Locked == oracle.No:
 		return directoryShowsText(user + " is neither locked nor inactive")
 	case status.Active == oracle.Yes:
-		return directoryShowsText(user + " is active, but it cannot show a lock")
+		return directoryShowsText(user + " is active, but this directory cannot show locks")
 	}
 
-	return fmt.Sprintf("The hold on %s was released.", user)
+	return fmt.Sprintf("Somebody has released the hold on %s, so that the engine logs in again.", user)
 }
 
 // earlyReleaseOfferText returns the sentence that offers a release before unlock_delay is over. It returns "" if that release would take the

@@ -15,14 +15,14 @@ import (
 func offerLoginClause(s account.Snapshot, condition string, a action, now time.Time) string {
 	switch d := s.AllowRelease(false, now); d.Denial { //nolint:exhaustive // the guard denies an operator for no other reason
 	case lockout.DenyRefusedInARow:
-		condition += ", " + resetCountClause + operatorBudgetWaitClause(d) + "; to confirm that"
+		condition += ", " + resetCountClause + operatorBudgetWaitClause(d) + ". To confirm the reset"
 		a.command += " " + countResetField
 	case lockout.DenyLastAttempt:
-		condition += ", " + resetCountClause + "; after that"
+		condition += ", " + resetCountClause + ". After that"
 	case lockout.DenyLocked:
-		condition += ", unlock the user; after that"
+		condition += ", unlock the user. After that"
 	case lockout.DenyOperatorBudget:
-		condition += ", wait until " + clock.Stamp(d.Until) + " for operator_login_budget; after that"
+		condition += ", wait until " + clock.Stamp(d.Until) + ", because operator_login_budget is used up. After that"
 	}
 	return condition + commandPrefix + a.command + "`"
 }
@@ -46,7 +46,7 @@ func (t messageInput) withActionThatSends(d diagnosis) diagnosis {
 	case t.Ledger.WaitsAfterUnlock(t.Policy.Limits, t.now): // Oracle would refuse a release
 		d.action = t.progressCommand()
 	default:
-		d = d.do(Paragraph(d.step, "Then release the hold, because the engine does not log in by itself."), t.target().release())
+		d = d.do(Paragraph(d.step, "Then run the command to release the hold, because the engine does not log in by itself."), t.target().release())
 	}
 
 	s := t.Snapshot
@@ -55,7 +55,7 @@ func (t messageInput) withActionThatSends(d diagnosis) diagnosis {
 	}
 	logsIn := d.action.kind == releaseAction || d.action.kind == releaseWithCountResetAction || d.action.kind == adoptAction
 	if until := s.AllowRelease(true, t.now).Until; logsIn && !until.IsZero() {
-		d.step = Paragraph(d.step, "The command must wait until "+clock.Stamp(until)+".")
+		d.step = Paragraph(d.step, "Before you run the command, wait until "+clock.Stamp(until)+".")
 	}
 	return d
 }

@@ -27,14 +27,15 @@ func moduleNamesWithResult(findings []oracle.Finding, result oracle.ModuleResult
 func moduleName(m oracle.Module) string { return string(m) + " (" + m.Title() + ")" }
 
 // privilegeAdvice is the repair for a module that answers 403.
-const privilegeAdvice = "grant the privilege, set probes to a resource that the user may read, or deselect the module"
+const privilegeAdvice = "grant the privilege in Fusion. Alternatively, set the integration's probes to a resource that the user may read, or deselect " +
+	"the module"
 
 // ForbiddenModulesText lists the modules that answer 403, each with its resource and privilege.
 func ForbiddenModulesText(findings []oracle.Finding) string {
 	var missing []string
 	for _, f := range findings {
 		if f.Result == oracle.NoPrivilege {
-			missing = append(missing, moduleName(f.Module)+", "+account.ResourceText(f.Probe))
+			missing = append(missing, moduleName(f.Module)+", where the engine reads "+account.ResourceText(f.Probe))
 		}
 	}
 	return strings.Join(missing, "; ")
@@ -75,7 +76,7 @@ func (t messageInput) allModulesForbidden() diagnosis {
 	if missing := moduleNamesWithResult(t.record.Modules, oracle.Missing); missing != "" {
 		answers = "This pod has no REST resource for " + missing + ", and every other selected module returns 403"
 	}
-	return because(fmt.Sprintf("%s: %s has no privilege for %s.",
+	return because(fmt.Sprintf("%s. %s has no privilege for %s.",
 		answers, t.Integration.Username, ForbiddenModulesText(t.record.Modules))).
 		withDefaultQuote(QuoteForbidden(t.record.Modules)).
 		do(sentence(privilegeAdvice), t.checkCommand()).note(LocationAdvice, FileTransferAdvice)
@@ -94,15 +95,15 @@ func NotFoundModulesText(findings []oracle.Finding) string {
 
 func (t messageInput) moduleMissing() diagnosis {
 	return because("This pod has no REST resource for "+NotFoundModulesText(t.record.Modules)+".").
-		do("Deselect the module, or set probes to a resource that the pod has.", action{})
+		do("Deselect the module, or set the integration's probes to a resource that the pod has.", action{})
 }
 
 func (t messageInput) moduleError() diagnosis {
-	return because(failedModulesText(t.record.Modules)+".").do(sentence(moduleErrorAdvice), t.checkCommand())
+	return because("The module "+failedModulesText(t.record.Modules)+".").do(sentence(moduleErrorAdvice), t.checkCommand())
 }
 
 // moduleErrorAdvice is the next step for a module that gave no usable answer.
-const moduleErrorAdvice = "the next check tries again; if the resource keeps failing, set probes to another one"
+const moduleErrorAdvice = "the engine tries again at the next check. If the resource keeps failing, set the integration's probes field to another resource"
 
 // failedModulesText describes the modules that gave no usable answer.
 func failedModulesText(findings []oracle.Finding) string {
@@ -119,7 +120,7 @@ func failedModulesText(findings []oracle.Finding) string {
 // ModuleErrorsAdvice describes the modules that gave no usable answer, followed by the next step. It returns "" if there are none.
 func ModuleErrorsAdvice(findings []oracle.Finding) string {
 	if failed := failedModulesText(findings); failed != "" {
-		return failed + ": " + moduleErrorAdvice
+		return failed + ". " + strings.TrimSuffix(sentence(moduleErrorAdvice), ".")
 	}
 	return ""
 }

@@ -17,7 +17,7 @@ func (t messageInput) locked() diagnosis {
 	status, _, _ := t.UserStatus()
 	lock := t.Integration.Username + " is locked" + lockCauseClause(t.Snapshot, status)
 	if !lockout.LockedByLogins(status) {
-		return t.diagnoseLockedOrInactive(lock, "find out why it was locked, unlock the user")
+		return t.diagnoseLockedOrInactive(lock, "find out why the user was locked, unlock the user")
 	}
 	if ended := t.expiredOrReplacedCause(); ended != "" {
 		return t.withExpiredOrReplacedRepair(because(lock + ", probably because " + ended + "."))
@@ -27,11 +27,11 @@ func (t messageInput) locked() diagnosis {
 	switch end := t.Ledger.LockEnds(); {
 	case end.IsZero(), status.Rules == oracle.PasswordAndLockRules{}: // without the domain's rules, the end of the lock is only a guess
 	case t.now.Before(end):
-		ending = "By the domain's rules, the lock ends on " + clock.Stamp(end) + "."
+		ending = "According to the identity domain's rules, the lock ends on " + clock.Stamp(end) + "."
 	case !t.verdict.AboutTokens():
-		ending = "By the domain's rules, the lock ended on " + clock.Stamp(end) + ", but Oracle rejected a later login."
+		ending = "According to the identity domain's rules, the lock ended on " + clock.Stamp(end) + ", but Oracle rejected a later login."
 	}
-	return t.diagnoseLockedOrInactive(lock, "correct the application with a wrong password, unlock the user").note(ending)
+	return t.diagnoseLockedOrInactive(lock, "fix the application that sends a wrong password, unlock the user").note(ending)
 }
 
 func (t messageInput) inactive() diagnosis {
@@ -40,7 +40,7 @@ func (t messageInput) inactive() diagnosis {
 	if t.Ledger.ReaderFailures > 0 {
 		steps = "activate the user, lock and unlock it"
 	}
-	return t.diagnoseLockedOrInactive(t.Integration.Username+" is not active: suspended or, on some pods, locked", steps)
+	return t.diagnoseLockedOrInactive(t.Integration.Username+" is not active, which means suspended or, on some pods, locked", steps)
 }
 
 // diagnoseLockedOrInactive returns the diagnosis for a user whom the directory shows as locked or inactive. The steps say how to unlock or
@@ -52,13 +52,13 @@ func (t messageInput) diagnoseLockedOrInactive(problem, steps string) diagnosis 
 
 	d := because(problem + ".")
 	if t.verdict.AboutTokens() {
-		return d.do(sentence(steps+", and run a check"), t.checkCommand())
+		return d.do(sentence(steps+", and "+checkClause), t.checkCommand())
 	}
 
 	if t.now.Before(t.Integration.PausedUntil) {
-		steps += ", and run a check at once and later, because checks are paused"
+		steps += ", and " + checkClause + " now and again later, because scheduled checks are paused"
 	} else {
-		steps += ", and run a check"
+		steps += ", and " + checkClause
 	}
 	return t.withStepsWhileAppsStopped(d, steps, t.checkCommand()).note(t.earlyReleaseOfferText())
 }
@@ -83,15 +83,17 @@ func (t messageInput) reportedExpired() diagnosis {
 
 // usernameAdvice is the repair for a user that the directory does not know. It asks for the password too, because a write cannot change the
 // user name without it.
-const usernameAdvice = "write username as Fusion spells it, with replace_user=true and the password; if nobody knows that, set one in Fusion first"
+const usernameAdvice = "write username as Fusion spells it, with replace_user=true and the password. If nobody knows the password, set one in Fusion first"
 
 // noSuchUser returns the diagnosis for a user that the directory does not know. If the user has logged in before, the name cannot be
 // misspelt, so the user was deleted or renamed.
 func (t messageInput) noSuchUser() diagnosis {
 	if i := t.Integration; i.Rotation.AnyPasswordEverWorked && t.record.LastLoginResult == account.LoginRefused {
-		d := because(fmt.Sprintf("The directory %s does not know the user %s, which was probably deleted, or else renamed.", i.Directory, i.Username))
+		d := because(fmt.Sprintf("The directory %s does not know the user %s. The user was probably deleted, but may have been renamed.", i.Directory,
+			i.Username))
 		return t.withManualPasswordRepair(d, "create the user again in Fusion with its roles, and store its password", t.target().enterPasswordAction()).
-			withStepForChangePassword(repairStep + " When it says to set the password, create the user again, with its roles.").
+			withStepForChangePassword(repairStep + " The command guides you through the fix. When it tells you to set the password, create the user " +
+				"again in Fusion, with its roles.").
 			note("If the user was renamed, " + usernameAdvice + ".")
 	}
 
@@ -117,11 +119,11 @@ func (t messageInput) wrongPassword() diagnosis {
 
 func (t messageInput) foreignLogins() diagnosis {
 	if t.Ledger.AtLastAttempt(t.now) {
-		return because("The engine sends no login.") // withNearLockoutRepair adds the repair
+		return because("The engine has stopped logging in.") // withNearLockoutRepair adds the repair
 	}
 	return because(fmt.Sprintf("Oracle rejected %s of %s that the engine did not send.",
 		loginCountText(account.ForeignFailureCount(t.record)), t.Integration.Username)).
-		do("Find the application that sends an old or wrong password before it locks the account.", action{})
+		do("Find and fix the application that sends an old or wrong password, before it locks the account.", action{})
 }
 
 // passwordSetterText returns the subject of a sentence that says who may have changed the password in Oracle.
@@ -155,9 +157,9 @@ func (t messageInput) withDirectoryProblemNote(d diagnosis) diagnosis {
 	case t.record.DirectoryAnswerMissing && t.Integration.DirectoryState == account.DirectoryForbidden:
 		d = d.note(fmt.Sprintf("The directory %s lacks the rights to look users up.", directory))
 	case t.record.DirectoryAnswerMissing:
-		d = d.note(fmt.Sprintf("The directory %s did not respond at the last check.", directory))
+		d = d.note(fmt.Sprintf("The directory %s was also unavailable at the last check.", directory))
 	case fresh && status.Found == oracle.No && t.record.LastLoginResult == account.LoginAccepted:
-		return d.note(fmt.Sprintf("The directory %s does not know this user, so it does not help here: name the directory that does.", directory))
+		return d.note(fmt.Sprintf("The directory %s does not know this user. Set the integration's directory to one that knows the user.", directory))
 	default:
 		return d
 	}

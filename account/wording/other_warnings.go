@@ -24,9 +24,9 @@ func (t messageInput) otherWarnings() (sentences []string) {
 func (t messageInput) shortWarningText() string {
 	switch t.verdict.Reason { //nolint:exhaustive // the others are critical, or always come first
 	case account.ReasonForeignFailedLogins:
-		return "Logins of another application fail"
+		return "Another application's logins are failing"
 	case account.ReasonLoginsHeld:
-		return "The engine's logins are on hold"
+		return "The engine has stopped logging in"
 	case account.ReasonUnverified, account.ReasonUnconfirmed:
 		return "A rotation is unfinished"
 	case account.ReasonHostNotAllowed:

@@ -51,13 +51,14 @@ func (t messageInput) withRotationRepair(d diagnosis, step string) diagnosis {
 	record := t.EffectiveRecord()
 	switch lacking := t.StandbyLacks(); {
 	case t.directoryNeedsRepair():
-		return d.do(fmt.Sprintf("Repair the directory %s first, so that it can set a new password.", i.Directory), t.readDirectoryCommand())
+		return d.do(fmt.Sprintf("Fix the directory %s first, so that it can set a new password. The command shows what the directory needs.",
+			i.Directory), t.readDirectoryCommand())
 	case t.Standby != nil && i.Rotation.Phase == account.PhaseUnverified:
 		step = "Finish the rotation that has begun, because no password can be stored before it ends."
 	case len(lacking) > 0:
 		return t.withStandbyAccessRepair(d, lacking)
 	case record.LastLoginResult == account.LoginAccepted && record.InconclusiveCheckCount > 0:
-		return d.do("Check it again when the pod responds, because no login could verify a rotation now.", t.checkCommand())
+		return d.do("The engine could not verify a new password now. When the pod responds, run the command to check the account again.", t.checkCommand())
 	}
 
 	return t.withStandbyRepairFirst(d.do(step, rotateCommand(t.Snapshot)))
@@ -81,7 +82,7 @@ func (t messageInput) withRotationAlternativeIf(d diagnosis, condition string) d
 		return d
 	}
 
-	ended := "the old one"
+	ended := "the old password"
 	if t.Integration.Rotation.Pair {
 		ended = "the standby's password"
 	}
@@ -110,7 +111,7 @@ func (t messageInput) withoutRefusedRotation(d diagnosis) diagnosis {
 
 // ifPasswordUnknownClause begins the sentence that offers a rotation if somebody else may have set the password, as a refresh of the pod
 // does.
-const ifPasswordUnknownClause = "If nobody knows it, as after a refresh, the repair is a rotation; to let the engine set a new password"
+const ifPasswordUnknownClause = "If nobody knows the password, as after an environment refresh, you need a rotation. To let the engine set a new password"
 
 func (t messageInput) storeManualPasswordNote() string {
 	if t.Integration.Rotation.Phase != account.PhaseIdle { // the engine stores no password while a rotation is unfinished
@@ -143,13 +144,13 @@ func (t messageInput) pairUsers() (current, standby string) {
 
 // pairRotationWithCopiesStep returns the step for rotating a pair if applications may keep their own copies of the user name and password.
 func pairRotationWithCopiesStep(current, standby string) string {
-	return "A rotation ends the password of " + standby + ", so first make sure that applications with a copy use " + current +
-		". Then rotate, and update their copies."
+	return "A rotation replaces the password of " + standby + ", so first make sure that applications with their own copy of a password use " + current +
+		". Then run the command to rotate, and give those applications the new user name and password."
 }
 
 // withExpiredPasswordRepair returns d with the way to replace a password that has expired.
 func (t messageInput) withExpiredPasswordRepair(d diagnosis) diagnosis {
-	return t.withReplacePasswordRepair(d, "Let the engine set a new password.")
+	return t.withReplacePasswordRepair(d, "Run the command to let the engine set a new password.")
 }
 
 // withChangedElsewhereRepair returns d with the repair for a password that somebody else has replaced.
@@ -182,7 +183,7 @@ func (t messageInput) withUnexplainedRefusalRepair(d diagnosis) diagnosis {
 	right := t.offerReleaseText("If the stored password is right")
 	switch {
 	case t.Integration.Rotation.Pair && t.prefersRotation() && !t.pairRotationMayBreakApps() && !t.directoryNeedsRepair():
-		stopped := t.withStepsWhileAppsStopped(d, first+"rotate the password", rotateCommand(t.Snapshot))
+		stopped := t.withStepsWhileAppsStopped(d, first+"run the command to rotate the password", rotateCommand(t.Snapshot))
 		return t.withRotationRepair(d, Paragraph(stopped.step, stopped.followUpStep)).note(right, t.storeManualPasswordNote())
 	case !t.ApplicationsFollowRotations() || !t.Integration.Rotation.AnyPasswordEverWorked:
 		return t.withRotationAlternative(t.withManualPasswordRepair(d, first+enterValid, t.target().enterPasswordAction()).note(right))
@@ -193,7 +194,7 @@ func (t messageInput) withUnexplainedRefusalRepair(d diagnosis) diagnosis {
 		first = unlockAndWait
 	}
 	return t.withRotationAlternative(
-		t.withAdviceIfReleaseFailed(t.withStepsWhileAppsStopped(d, first+"release the hold", release)).note(t.storeManualPasswordNote()))
+		t.withAdviceIfReleaseFailed(t.withStepsWhileAppsStopped(d, first+releaseClause, release)).note(t.storeManualPasswordNote()))
 }
 
 // changePasswordReplacesRelease reports whether to recommend change-password instead of a release, because Oracle has rejected a release
@@ -238,9 +239,9 @@ func (t messageInput) withAdviceIfReleaseFailed(d diagnosis) diagnosis {
 		lastResort = "request a rotation"
 	}
 	cause := "Oracle still rejects " + t.Integration.Username + "."
-	next := "If applications fail too, store the valid password; if nobody knows it, " + lastResort + "."
+	next := "If applications fail too, store the valid password. If nobody knows the password, " + lastResort + "."
 	if t.Standby != nil && t.canRotate() && t.directoryNeedsRepair() { // a pair's passwords are generated, so no person can store the valid one
-		next = "If applications fail too, repair the directory " + t.Integration.Directory + ", and request a rotation."
+		next = "If applications fail too, fix the directory " + t.Integration.Directory + ", and request a rotation."
 	}
 	if !t.SuspectsPasswordLoginsEnded(t.now) {
 		cause += " " + next
@@ -272,7 +273,7 @@ func (t messageInput) ifPasswordUnknownAdvice() string {
 	if t.canRotate() {
 		return ""
 	}
-	return "; if nobody knows it, set one in Fusion first"
+	return ". If nobody knows the password, set one in Fusion first"
 }
 
 // withStandbyRepairFirst returns d, or the repair that must precede a rotation if no login could verify the standby's new password.
@@ -285,16 +286,16 @@ func (t messageInput) withStandbyRepairFirst(d diagnosis) diagnosis {
 	status, _ := l.FreshStatus()
 	must := "A rotation needs the standby account " + t.Standby.Integration.Username + ", but "
 	wait := unlockWaitText(t.Snapshot)
-	signIn := Paragraph("lock and unlock it or sign in once with its password first.", wait)
+	signIn := Paragraph("First lock and unlock the account or sign in once with its password.", wait)
 	switch denial := l.ObservedDenial(); {
 	case denial == lockout.DenyLocked:
-		d.step = Paragraph(must+"it is locked: unlock the user first.", wait)
+		d.step = Paragraph(must+"it is locked. First unlock the user.", wait)
 	case denial != lockout.Allowed:
-		d.step = must + "one more failed login locks it: " + signIn
+		d.step = must + "one more failed login locks it. " + signIn
 	case status.Active == oracle.No:
-		d.step = Paragraph(must+"it is not active: activate or unlock the user first.", wait)
+		d.step = Paragraph(must+"it is not active. First activate or unlock the user.", wait)
 	case t.RotationNeedsCountReset(t.now):
-		return d.do(must+"its last four logins failed: "+signIn, targetOf(*t.Standby).releaseWithCountReset())
+		return d.do(must+"its last four logins failed. "+signIn, targetOf(*t.Standby).releaseWithCountReset())
 	}
 
 	return d
@@ -333,7 +334,7 @@ func (t messageInput) expiring() diagnosis {
 func passwordExpiryText(user, expiry string, onlyMaxAge, frozen bool) string {
 	text := fmt.Sprintf("The password of %s expires on %s.", user, expiry)
 	if onlyMaxAge {
-		text = fmt.Sprintf("Oracle does not expire the password of %s, but it reaches password_max_age on %s.", user, expiry)
+		text = fmt.Sprintf("Oracle does not expire the password of %s, but the password reaches the policy's password_max_age on %s.", user, expiry)
 	}
 	if frozen {
 		text += " " + FreezeCause
@@ -342,7 +343,7 @@ func passwordExpiryText(user, expiry string, onlyMaxAge, frozen bool) string {
 }
 
 func (t messageInput) pastExpiry() diagnosis {
-	d := because(fmt.Sprintf("By its age, the password of %s expired on %s, and Oracle may reject it any day.",
+	d := because(fmt.Sprintf("The password of %s probably expired on %s, so Oracle may reject it at any time.",
 		t.Integration.Username, t.ExpiryTimeText()))
 	return t.withExpiredPasswordRepair(d).note(wrongDateNote)
 }
@@ -351,7 +352,7 @@ const wrongDateNote = "If the date is wrong, correct password_set_time or the po
 
 // pastMaxAge returns the diagnosis for a password that is older than the policy allows, although Oracle does not expire it.
 func (t messageInput) pastMaxAge() diagnosis {
-	d := because(fmt.Sprintf("Oracle does not expire the password of %s, but it passed password_max_age on %s.",
+	d := because(fmt.Sprintf("Oracle does not expire the password of %s, but the password passed the policy's password_max_age on %s.",
 		t.Integration.Username, t.ExpiryTimeText()))
 	return t.withExpiringPasswordRepair(d).note("To accept older passwords, raise password_max_age, or set it to 0.")
 }
@@ -364,15 +365,18 @@ func (t messageInput) withExpiringPasswordRepair(d diagnosis) diagnosis {
 	case lastFailed && t.canRotate() && !t.Integration.NoAutoRotate:
 		return t.withFailedRotationRepair(d)
 	case t.Frozen():
-		return t.withReplacePasswordRepair(d, "Rotate it, or end the freeze.")
+		return t.withReplacePasswordRepair(d, "Run the command to rotate the password now, or turn scheduled rotations back on.")
 	case timely:
-		return d.do(fmt.Sprintf("The engine rotates it at %s, so there is nothing to do.", clock.Stamp(next)), action{})
+		return d.do(fmt.Sprintf("The engine rotates the password at %s, so there is nothing to do.", clock.Stamp(next)), action{})
 	}
-	return t.withReplacePasswordRepair(d, "Rotate it, or set rotate_before_expiry in the policy.")
+	return t.withReplacePasswordRepair(d, "Run the command to rotate the password, or set rotate_before_expiry in the policy.")
 }
+
+// rotateAfterFixStep follows the reason why a rotation has failed, which names the fix if one is known.
+const rotateAfterFixStep = "When the cause is fixed, run the command to rotate the password."
 
 // withFailedRotationRepair returns d with the reason why the last rotation failed, and the way to repeat it.
 func (t messageInput) withFailedRotationRepair(d diagnosis) diagnosis {
 	d.causes = []string{strings.Join(d.causes, " ") + " The last rotation failed, because " + RotationErrorText(t.Integration) + "."}
-	return t.withRotationRepair(d, "Solve that, then rotate the password.")
+	return t.withRotationRepair(d, rotateAfterFixStep)
 }

@@ -23,7 +23,7 @@ func ScheduleWarning(s account.Snapshot, now time.Time) string {
 	case s.Integration.NoPassword:
 		return ""
 	case s.RotatesIfTurnedOn(now):
-		return "no schedule rotates this password: when all applications read it from Vault, run `" +
+		return "no schedule rotates this password. When all applications read the password from Vault, run `" +
 			s.Mount.Patch(targetOf(s).entryPath, "auto_rotate=true") + "`"
 	case s.Frozen():
 		return FreezeWarning(s.Mount, s.Integration.Policy)
@@ -32,8 +32,8 @@ func ScheduleWarning(s account.Snapshot, now time.Time) string {
 	case !hasMethod:
 		return "the policy has a rotation schedule, but " + RotationNotStartedText(s.Integration, account.NoWay)
 	case s.PauseOutlastsPassword(now):
-		return fmt.Sprintf("the pause postpones the next rotation to %s, but the password expires on %s: "+
-			"shorten the pause, or rotate before it with `%s`",
+		return fmt.Sprintf("the pause postpones the next rotation to %s, but the password expires on %s. Shorten the pause, or rotate the password "+
+			"beforehand with `%s`",
 			clock.Stamp(s.NextRotation(now)), s.ExpiryTimeText(), rotateCommand(s).command)
 	case p.RotateBeforeExpiry > 0, s.Expiry().IsZero(): // Rotations precede the expiry, or no expiry is known.
 		return ""
@@ -43,16 +43,16 @@ func ScheduleWarning(s account.Snapshot, now time.Time) string {
 
 // FreezeWarning returns the warning for a password whose scheduled rotations the named policy holds back.
 func FreezeWarning(mount shell.Mount, policy string) string {
-	return "the policy " + policy + " has frozen scheduled rotations: to end the freeze, run `" +
+	return "the policy " + policy + " has frozen scheduled rotations. To end the freeze, run `" +
 		mount.Patch("policies/"+policy, "disable_automated_rotation=false") + "`"
 }
 
 // FreezeCause is the sentence with which a reminder of an expiry names a freeze.
-const FreezeCause = "A freeze (disable_automated_rotation) holds its rotation back."
+const FreezeCause = "Scheduled rotations are turned off by the policy's disable_automated_rotation."
 
 // rareRotationsWarning returns a warning if a password expires between two scheduled rotations, or "".
 func rareRotationsWarning(s account.Snapshot, now time.Time) string {
-	const advice = ": rotate more often, or add rotate_before_expiry to the policy"
+	const advice = ". Rotate more often, or add rotate_before_expiry to the policy"
 	next := s.NextRotation(now)
 	life := s.ExpiryAndLockRules().MaxAge
 	gap := s.Policy.LongestRotationGap(now)
@@ -96,14 +96,14 @@ func UnreadDomainPolicyWarning(s account.Snapshot) string {
 	}
 
 	const unread = "the identity domain's password policy could not be read, so the expiry is assumed from "
-	advice := fmt.Sprintf("let the client of the directory %s read PasswordPolicies, for example with the app role %s (untested)",
+	advice := fmt.Sprintf("Let the client of the directory %s read PasswordPolicies, for example with the app role %s (untested)",
 		s.Integration.Directory, policyRole)
 	switch {
 	case status.Rules == oracle.PasswordAndLockRules{}:
-		return unread + "password_max_age: " + advice + ", or set password_max_age in the integration's policy to Oracle's value, as in `" +
+		return unread + "password_max_age. " + advice + ", or set password_max_age in the integration's policy to Oracle's value, as in `" +
 			s.Mount.Patch("policies/POLICY", "password_max_age=90d") + "`"
 	case s.Ledger.Observation.RulesFromEarlierLookup:
-		return unread + "the rules that were last read: " + advice
+		return unread + "the rules that were last read. " + advice
 	}
 
 	return ""
@@ -141,7 +141,7 @@ func domainMaxAgeWarning(s account.Snapshot, now time.Time) string {
 		return ""
 	}
 
-	const advice = ": to have it replaced sooner, give the policy a rotation_period that is short enough"
+	const advice = ". To have the password replaced sooner, give the policy a rotation_period that is short enough"
 	switch user := s.Integration.Username; {
 	case p.PasswordMaxAge > 0 && rules.MaxAge > p.PasswordMaxAge:
 		return fmt.Sprintf("the identity domain lets the password of %s live for %s, "+
@@ -158,7 +158,7 @@ func domainMaxAgeWarning(s account.Snapshot, now time.Time) string {
 func ConfigurationWarnings(s account.Snapshot, now time.Time) (warnings []string) {
 	if s.DirectoryPasswordExpiring(now) {
 		d := directoryExpiring(s.Mount, s.Integration.Directory, s.DirectoryPasswordExpiry.Expiry, now)
-		warnings = append(warnings, d.causes[0]+" "+offerCommandText("To rotate it", d.action))
+		warnings = append(warnings, d.causes[0]+" "+offerCommandText("To rotate the directory's password", d.action))
 	}
 
 	d := ownConfigurationTrouble(s)
@@ -205,8 +205,8 @@ func excludedByDirectoryText(s account.Snapshot) string {
 		return ""
 	}
 	if i.Watched {
-		return fmt.Sprintf("The engine cannot watch %s through the directory %s: %v.", i.Username, i.Directory, i.DirectoryAllowlistErr)
+		return fmt.Sprintf("The engine cannot watch %s through the directory %s, because %v.", i.Username, i.Directory, i.DirectoryAllowlistErr)
 	}
-	return fmt.Sprintf("The engine does not query the directory %s for %s, and cannot set that user's password: %v.",
+	return fmt.Sprintf("The engine cannot look up %[2]s or set this user's password through the directory %[1]s, because %[3]v.",
 		i.Directory, i.Username, i.DirectoryAllowlistErr)
 }

@@ -13,7 +13,7 @@ import (
 const (
 	stillWorkEffect = "Applications still work."
 	unknownEffect   = "It is not known whether applications work."
-	tokensEndEffect = "Applications that read tokens lose access when theirs expires."
+	tokensEndEffect = "Applications that read tokens lose access when their current tokens expire."
 )
 
 // impactText returns the sentence with which a message begins, or "" if nothing is wrong or no application uses the account.
@@ -48,7 +48,7 @@ func (t messageInput) impactText() string {
 	case account.ReasonPasswordTrouble:
 		return "Applications still work, because they read only tokens."
 	case account.ReasonTokenTrouble:
-		return "Applications still work by password, but tokens fail."
+		return "Applications still work with the password, but logins with tokens fail."
 	case account.ReasonSignerTrouble, account.ReasonSignerDisabled:
 		return tokensEndEffect
 	case account.ReasonDomainUnreachable:
@@ -58,7 +58,7 @@ func (t messageInput) impactText() string {
 	// For the other reasons, the state and the credential decide.
 	switch {
 	case v.Reason == account.ReasonStandbyTrouble && t.StandbyCopyExpiresSoon(t.now):
-		return "Applications with an outdated copy lose access."
+		return "Applications that still use a copy of the standby account's password will lose access."
 	case v.State.LoginWorks():
 		return t.stillWorkEffectIfChecked()
 	case v.State == account.StateUnreachable:
@@ -168,7 +168,7 @@ func (t messageInput) diagnosePodOrEngineReason() diagnosis {
 	case account.ReasonStorageUnreadable:
 		return t.unreadable()
 	case account.ReasonPaused:
-		return because(t.pauseText()).do("Checks resume then, or when you end the pause.", t.target().patch("paused_until=null"))
+		return because(t.pauseText()).do("To end the pause earlier, run the command.", t.target().patch("paused_until=null"))
 	case account.ReasonUnresolved:
 		return t.rotationUnresolved()
 	case account.ReasonUnverified:
@@ -189,9 +189,9 @@ func (t messageInput) diagnosePodOrEngineReason() diagnosis {
 		if t.Integration.NoPassword {
 			return because(tokensHeldClause + ".") // withStoppedTokenChecksRepair adds the repair
 		}
-		return because(fmt.Sprintf("The engine neither checks nor rotates, because %d logins failed or got no response after the stored "+
+		return because(fmt.Sprintf("The engine has stopped its checks and rotations, because %d logins failed or got no response after the stored "+
 			"password had worked.", t.Ledger.FailedLogins())).
-			do("Release the hold, which logs in with the stored password.", t.target().release())
+			do("Run the command to release the hold, so that the engine tries the stored password again.", t.target().release())
 	default:
 		return t.diagnoseByTokenKind()
 	}

@@ -17,7 +17,6 @@ type ReminderFacts struct {
 	Watched         bool   // Vault holds no login of the user
 
 	Expiry              time.Time // zero if the password is replaced for another reason
-	StatusOKUntil       time.Time // when the status begins to warn; zero if it has a problem already
 	ExpiresByPolicyOnly bool      // Expiry is only the policy's maximum age; Oracle does not expire the password
 	AgeAssumed          bool      // the password's age is not known, so it may expire before Expiry
 	Frozen              bool      // a freeze holds the scheduled rotation back
@@ -52,9 +51,6 @@ func (r ReminderFacts) Advice() Advice {
 	}
 
 	d := because(r.ExpiryText())
-	if !r.StatusOKUntil.IsZero() {
-		d = because("The status stays ok until " + r.StatusOKUntil.UTC().Format(clock.DateLayout) + ". " + r.ExpiryText())
-	}
 	if r.LoginWorks {
 		d = d.withEffect(stillWorkEffect)
 	}
@@ -67,7 +63,7 @@ func (r ReminderFacts) Advice() Advice {
 	case r.Retirable:
 		d = t.withRetirementRepair(d)
 	case r.CanRotate && r.ApplicationsFollowRotations:
-		d = d.do("Rotate it before that date.", rotateCommand(t.Snapshot))
+		d = d.do("Before that date, run the command to rotate the password.", rotateCommand(t.Snapshot))
 	case r.CanRotate && pair: // No schedule rotates the pair, so applications may keep their own copies of the password.
 		d = d.do(pairRotationWithCopiesStep(r.Username, r.StandbyUsername), rotateCommand(t.Snapshot))
 	default:
@@ -75,7 +71,7 @@ func (r ReminderFacts) Advice() Advice {
 	}
 
 	if !r.Expiry.IsZero() {
-		d = d.withStepForChangePassword(reminderStep)
+		d = d.withStepForChangePassword(expiryStep)
 	}
 
 	// Leave out the agent's command change-password where it cannot help.

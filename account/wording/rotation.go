@@ -28,13 +28,14 @@ func (t messageInput) rotationUnresolved() diagnosis {
 // withUnresolvedRotationRepair returns d with the way to end a rotation after which the valid password is unknown. The action stores a new
 // password that a person has set, because declaring one of the known passwords valid is a guess that costs a failed login if it is wrong.
 func (t commandTarget) withUnresolvedRotationRepair(d diagnosis, hasPrevious bool) diagnosis {
-	named := "If you know that the new password is valid" + commandPrefix + t.choosePassword(account.UsePending).command + "`; " +
-		"use action=use_current for the one before"
+	named := "If you know that the new password is valid" + commandPrefix + t.choosePassword(account.UsePending).command + "`. " +
+		"Use action=use_current for the password from before the rotation"
 	if hasPrevious {
-		named += ", action=use_previous for the one before that"
+		named += ", action=use_previous for the password before that one"
 	}
-	named += ", or action=adopt with password=@FILE for one that was set by hand."
-	return d.do("Look at the account in Fusion, unlock it if necessary, set a new password, then enter that.", t.enterPasswordAction()).note(named)
+	named += ", or action=adopt with password=@FILE for a password that was set by hand."
+	return d.do("Look at the account in Fusion, unlock it if necessary, and set a new password. Then run the command, and enter the new password.",
+		t.enterPasswordAction()).note(named)
 }
 
 // unverifiedRotationEffect returns the sentence that says which password applications read while a rotation is not verified.
@@ -57,7 +58,7 @@ func (t messageInput) rotationUnverified() diagnosis {
 	step := rotationResumeTimeText(t.Snapshot, t.now)
 	if r := t.Integration.Rotation; !r.NewPasswordServed && !r.Propagating() && !r.Pair {
 		step = Paragraph(sentence(t.stopFailingAppsClause()+" until the engine has logged in"), step)
-		const unchanged = "If applications still get in after some minutes, which shows that Oracle changed nothing"
+		const unchanged = "If applications can still log in after some minutes, Oracle has changed nothing. In that case"
 		d = d.note(offerLoginClause(t.Snapshot, unchanged, t.target().choosePassword(account.UseCurrent), t.now) + ".")
 	}
 	return t.withStandbyRepairFirst(d.do(step, targetOf(rotating).release()))
@@ -69,15 +70,15 @@ func (t messageInput) rotationUnsettled() diagnosis {
 	release := t.target().release()
 	if t.StorageFailing {
 		return because(fmt.Sprintf("The outcome of a rotation of %s is not stored.", t.Integration.Username)).
-			do("Repair Vault's storage, whose fault is in Vault's log, and then release the hold.", release)
+			do("Fix Vault's storage (see Vault's log). Then run the command to release the hold, so that the engine logs in again.", release)
 	}
 
 	unconfirmed := fmt.Sprintf("The request to set a new password for %s was not confirmed", t.Integration.Username)
 	if t.Integration.Rotation.SettleBackoff.Failures == 0 {
-		return because(unconfirmed+", and no sweep has found out yet which one is valid.").
-			do("Release the hold, which finds out at once.", release)
+		return because(unconfirmed+", and the engine has not yet found out which password is valid.").
+			do("Run the command to release the hold, so that the engine finds out now.", release)
 	}
-	return because(unconfirmed+", and no login could tell yet which one is valid.").
+	return because(unconfirmed+", and no login has shown yet which password is valid.").
 		do("Check whether the pod is up and the account is unlocked.", release).
 		note(rotationResumeTimeText(t.Snapshot, t.now))
 }
@@ -88,7 +89,7 @@ func (t messageInput) rotationUnconfirmed() diagnosis {
 	}
 	return because(fmt.Sprintf("A rotation of %s has begun, and it is not known yet whether Oracle has set the new password.",
 		t.AccountToRotate().Integration.Username)).
-		do(fmt.Sprintf("The first sweep after %s finds out.", clock.Stamp(t.RotationResumesAt(t.now))), action{})
+		do(fmt.Sprintf("The engine finds out shortly after %s.", clock.Stamp(t.RotationResumesAt(t.now))), action{})
 }
 
 // scheduledRotationFailed returns the diagnosis for scheduled rotations that have failed, with the time of the next one if there is any.
@@ -99,8 +100,8 @@ func (t messageInput) scheduledRotationFailed() diagnosis {
 			t.Integration.Rotation.Retry.Failures)))
 	}
 
-	d := because("The scheduled rotation failed, because " + RotationErrorText(t.Integration) + ". The next try is on " + clock.Stamp(next) + ".")
-	return t.withRotationRepair(d, "Solve that, then rotate.")
+	d := because("The scheduled rotation failed, because " + RotationErrorText(t.Integration) + ".")
+	return t.withRotationRepair(d, rotateAfterFixStep).withFollowUpStep("The engine tries again by itself on " + clock.Stamp(next) + ".")
 }
 
 // standbyExpiryText returns a sentence about the expiry of the standby's password, if that is near and an application may still use a copy
@@ -134,13 +135,14 @@ func (t messageInput) standbyTrouble() diagnosis {
 	other.pairCurrentUsername = t.Integration.Username
 	d := other.diagnoseWithSafeRepair()
 	d.notes = nil // the standby's own status shows these notes
-	return d.withLeadingCause(fmt.Sprintf("The standby account %s stops the next rotation.", standby.Integration.Username))
+	return d.withLeadingCause(fmt.Sprintf("The next rotation cannot switch to the standby account %s.", standby.Integration.Username))
 }
 
 // withStandbyAccessRepair returns d with the repair for a standby account that has less access to the modules than the current account.
 func (t messageInput) withStandbyAccessRepair(d diagnosis, lacking []oracle.Finding) diagnosis {
 	lack := fmt.Sprintf("Rotations wait, because the standby account %s %s.", t.Standby.Integration.Username, MissingAccessText(lacking))
-	return d.do(Paragraph(lack, QuoteForbidden(lacking))+" Give it the roles and the data access of "+t.Integration.Username+" in Fusion.", t.checkCommand())
+	return d.do(Paragraph(lack, QuoteForbidden(lacking))+" Give the standby account the roles and the data access of "+t.Integration.Username+" in "+
+		"Fusion.", t.checkCommand())
 }
 
 // cannotSettleText returns a sentence that says why the engine cannot find the valid password by itself.
@@ -155,7 +157,7 @@ func cannotSettleText(s account.Snapshot, now time.Time) string {
 	case lockout.DenyLastAttempt:
 		return lastAttemptCause
 	case lockout.Allowed, lockout.DenyHeld, lockout.DenyOperatorBudget, lockout.DenyPasswordRefused, lockout.DenyRotationUnderWay:
-		return "Neither the new password nor the one before works."
+		return "Neither the new password nor the previous password works."
 	default:
 		return "No login is allowed now."
 	}
@@ -175,9 +177,9 @@ func rotationResumeTimeText(s account.Snapshot, now time.Time) string {
 	at := s.RotationResumesAt(now)
 	switch {
 	case at.IsZero(), s.AccountToRotate().AllowLogin(lockout.BySettling, now).NeedsOperator():
-		return Paragraph("The engine does not log in by itself, so release the hold.", unlockWaitTextIfRefused(s))
+		return Paragraph("The engine does not log in by itself, so run the command to release the hold.", unlockWaitTextIfRefused(s))
 	case at.After(now):
-		return "The engine logs in at " + clock.Stamp(at) + ", or at once if you release the hold."
+		return "The engine logs in at " + clock.Stamp(at) + ", or at once if you run the command to release the hold."
 	}
-	return "The engine logs in shortly, or at once if you release the hold."
+	return "The engine logs in shortly, or at once if you run the command to release the hold."
 }

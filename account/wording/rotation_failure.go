@@ -13,7 +13,11 @@ import (
 
 // RotationErrorText describes why the last rotation failed, or returns "" if it did not fail.
 func RotationErrorText(i account.Integration) string {
-	return WithDetail(rotationFailureClause(i.Rotation.Error, i), i.Rotation.Detail)
+	cause, fix, hasFix := strings.Cut(rotationFailureClause(i.Rotation.Error, i), ". ")
+	if hasFix { // Oracle's response belongs to the cause
+		return WithDetail(cause, i.Rotation.Detail) + ". " + fix
+	}
+	return WithDetail(cause, i.Rotation.Detail)
 }
 
 // WithDetail returns a clause followed by the detail in brackets, unless either is empty.
@@ -48,16 +52,16 @@ func RotationFailureAdvice(o account.PasswordOwner, why account.RotationFailure,
 	switch why { //nolint:exhaustive // the text of the others names the repair
 	case account.NoWay:
 		if o.Kind == account.OwnerIntegration {
-			return ": when you have created one, run `" + shell.AnyMount.Patch("integrations/"+o.Name, "directory=DIRECTORY") + "`"
+			return ". Create a directory, and then run `" + shell.AnyMount.Patch("integrations/"+o.Name, "directory=DIRECTORY") + "`"
 		}
 	case account.NeverLoggedIn:
 		if o.Kind == account.OwnerIntegration {
-			return "; to check it, run `" + shell.AnyMount.Write("check/"+o.Name) + "`"
+			return ". To check the password, run `" + shell.AnyMount.Write("check/"+o.Name) + "`"
 		}
 		return statusAdvice(o)
 	case account.DirectoryUnanswered, account.DirectoryRefused, account.DirectoryForbids:
 		if directory != "" {
-			return "; to see the directory, run `" + shell.AnyMount.Read("directories/"+directory) + "`"
+			return ". To see the directory, run `" + shell.AnyMount.Read("directories/"+directory) + "`"
 		}
 	case account.LoginsCharged, account.LoginHeldBack, account.PasswordNotOwn, account.NotProved, account.CurrentRefused, account.OutcomeUnknown:
 		return statusAdvice(o)
@@ -73,63 +77,63 @@ func rotationFailureClause(why account.RotationFailure, i account.Integration) s
 	directory := i.Directory
 	switch why {
 	case account.NoWay:
-		return "nothing can set this password, because the integration has no directory"
+		return "the integration has no directory that could set the password"
 	case account.NeverLoggedIn:
-		return "no stored password of this user has worked on this server yet: " +
-			"check it first, because a rotation could otherwise take over somebody else's account"
+		return "no stored password of this user has worked on this server yet. Check the password first, because a rotation could otherwise take over " +
+			"somebody else's account"
 	case account.LoginsCharged:
-		return "a login of this account failed or got no response: solve that first (with a directory, a rotation by a person solves it too)"
+		return "a login of this account failed or got no response. Fix the login first or, if the integration has a directory, request the rotation yourself"
 	case account.LoginHeldBack:
 		return "the lockout guard allows no login now"
 	case account.TooManyCandidates:
-		return fmt.Sprintf("%d requests to set a password were not confirmed within a day, and Oracle may still carry them out: "+
-			"wait until the oldest is a day old",
+		return fmt.Sprintf("%d requests to set a password were not confirmed within a day, and Oracle may still carry them out. Wait until the oldest "+
+			"request is a day old",
 			account.MaxCandidates)
 	case account.GeneratorFailed:
-		return "no password could be generated: check password_policy and password_length in the policy"
+		return "no password could be generated. Check password_policy and password_length in the policy"
 	case account.DirectoryUnanswered:
 		if directory == "" {
-			return "the pod did not respond to the query about the user: check the network and whether the pod is up"
+			return "the pod did not respond to the query about the user. Check the network and whether the pod is up"
 		}
-		return fmt.Sprintf("the directory %s did not respond", directory)
+		return fmt.Sprintf("the directory %s was unavailable", directory)
 	case account.PasswordNotOwn:
-		return "Oracle rejects the stored password, so another Vault or a person may have set a newer one: " +
-			"unless this Vault is a copy, store that one, or request a rotation if nobody knows it"
+		return "Oracle rejects the stored password, so another Vault or a person may have set a newer password. If this Vault is a copy of another " +
+			"Vault, change nothing. Otherwise, store the newer password or, if nobody knows it, request a rotation"
 	case account.PodUnanswered:
-		return "the pod did not respond, so no login could verify a new password: check whether it is up, and whether Vault can reach it"
+		return "the pod did not respond, so no login could verify a new password. Check whether the pod is up, and whether Vault can reach it"
 	case account.DirectoryRefused:
 		return setPasswordDeniedText(i)
 	case account.DirectoryForbids:
 		if i.DirectoryWrongPodErr != nil {
 			return i.DirectoryWrongPodErr.Error()
 		}
-		return fmt.Sprintf("the directory %s does not allow this user or host: "+
-			"write the whole list allowed_usernames or allowed_server_hosts with it", directory)
+		return fmt.Sprintf("the directory %s does not allow this user or host. Write the whole list allowed_usernames or allowed_server_hosts again, "+
+			"with the missing entry added", directory)
 	case account.NoSuchUser:
-		return "the directory does not know the user: if it was deleted, create it again with its roles; otherwise " + usernameAdvice
+		return "the directory does not know the user. If the user was deleted, create it again with its roles. Otherwise, " + usernameAdvice
 	case account.PolicyRefused:
 		if minimumAge.MatchString(i.Rotation.Detail) {
-			return "the password is younger than Oracle's minimum password age: rotate later, or lower that age in Oracle"
+			return "the password is younger than Oracle's minimum password age. Wait until the password is old enough, or lower the minimum age in Oracle"
 		}
-		return "Oracle's password rules rejected the generated password: adjust password_policy or password_length in the policy"
+		return "Oracle's password rules rejected the generated password. Adjust password_policy or password_length in the policy"
 	case account.NotDone:
 		return "Oracle reported that it changed nothing, or the request could not be sent"
 	case account.AnswerLost:
-		return "the request that sets the password was not confirmed, and the engine finds out soon which one is valid"
+		return "the request that sets the password was not confirmed, and the engine finds out soon which password is valid"
 	case account.NotApplied:
-		return "the request that sets the password was not confirmed, and the password before is still valid"
+		return "the request that sets the password was not confirmed, and the previous password is still valid"
 	case account.NotProved:
 		return "Oracle reported that it set the new password, but that password does not work"
 	case account.CurrentRefused:
-		return "Oracle rejected the stored password, which the user needs to set the new one"
+		return "Oracle rejected the stored password, which the user needs to set a new password"
 	case account.OutcomeUnknown:
 		return "it is unclear which password is valid"
 	case account.StoppedByPerson:
-		return "a person ended it with reconcile"
+		return "a person ended the rotation with reconcile"
 	case account.RotationPaused:
 		return "a pause began before anything was sent"
 	case account.SharedAccount:
-		return "a directory logs in as this user too, and would lose its password: give the directory its own user"
+		return "a directory logs in as this user too, and would lose its password. Give the directory its own user"
 	case account.NoFailure:
 	}
 
@@ -140,12 +144,11 @@ func rotationFailureClause(why account.RotationFailure, i account.Integration) s
 func setPasswordDeniedText(i account.Integration) string {
 	switch {
 	case i.DirectoryState == account.DirectoryRejected:
-		return fmt.Sprintf("Oracle rejects the directory's own password or secret: repair the directory %s first", i.Directory)
+		return fmt.Sprintf("Oracle rejects the directory's own password or secret. Fix the directory %s first", i.Directory)
 	case i.DirectoryKind == oracle.IdentityDomain:
-		return fmt.Sprintf("the identity domain rejected the client of the directory %s: "+
-			"check that it exists, is active and has the app role User Administrator", i.Directory)
+		return fmt.Sprintf("the identity domain rejected the client of the directory %s. Check that the client exists, is active and has the app role "+
+			"User Administrator", i.Directory)
 	}
-	return "the login that sets the password is not allowed to: " +
-		"check the login and the role (Use REST Service - Identity Integration) of the directory, " +
-		"or of the user if it sets its own"
+	return "Oracle did not allow the password change. Check the login and the role (Use REST Service - Identity Integration) of the directory, or of " +
+		"the user if the user sets its own password"
 }

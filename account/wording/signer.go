@@ -25,7 +25,7 @@ func SignerAdvice(mount shell.Mount, name string, s account.Signer, now time.Tim
 }
 
 func (s signerInput) checkCommand() action {
-	return unclassifiedAction(s.mount.Write("signers/" + s.name + "/check"))
+	return action{kind: otherAction, command: s.mount.Write("signers/" + s.name + "/check"), purpose: "The command tests the signer again."}
 }
 
 // certificateCommand returns the command that shows the certificate, and the steps to import it.
@@ -34,7 +34,7 @@ func (s signerInput) certificateCommand() action {
 }
 
 // importStep is the step for the action that reads a signer's certificate.
-const importStep = "Read the next certificate, and follow its steps to import it."
+const importStep = "Run the command, which shows the next certificate and the steps to import it."
 
 func (s signerInput) diagnose() diagnosis {
 	if s.Disabled {
@@ -72,7 +72,7 @@ func (s signerInput) effect() string {
 func (s signerInput) disabled() diagnosis {
 	enable := action{kind: enableSignerAction, command: s.mount.Patch("signers/"+s.name, "disabled=false")}
 	return because(fmt.Sprintf("The signer %s is disabled.", s.name)).withEffect(tokensEndEffect).
-		do("When that is safe, an administrator can enable it again.", enable)
+		do("When applications may have tokens again, a Vault administrator can run the command to enable the signer.", enable)
 }
 
 // untrusted returns the diagnosis for a signer that has no trusted key.
@@ -80,48 +80,48 @@ func (s signerInput) untrusted() diagnosis {
 	next, _ := s.Key(account.KeyNext)
 	switch {
 	case !s.Configured():
-		return because("The identity domain must trust its certificate.").
-			do("Read the certificate and follow its steps, then write client_id and scope.", s.certificateCommand())
+		return because("The identity domain must trust the signer's certificate.").
+			do("Run the command, which shows the certificate and the steps to import it. Then write client_id and scope.", s.certificateCommand())
 	case s.Directory != "" && next.ImportOrRemovalError != "":
-		return s.diagnoseNextKey().withLeadingCause("The identity domain does not trust it yet.")
+		return s.diagnoseNextKey().withLeadingCause("The identity domain does not trust the signer's certificate yet.")
 	case s.Health.KeyTrialLacksUser && s.State() != account.SignerOK:
 		return s.untestable()
 	case s.Health.State == account.SignerUnreachable:
 		return s.unreachable()
 	case next.TrialFailedAt.IsZero():
-		return because("The identity domain has not been queried yet.").do("Check the signer.", s.checkCommand())
+		return because("The identity domain has not been queried yet.").do("Run the command to test the signer.", s.checkCommand())
 	}
 
-	return s.refusal("The identity domain rejected it on " + clock.Stamp(next.TrialFailedAt))
+	return s.refusal("The identity domain rejected the signer on " + clock.Stamp(next.TrialFailedAt))
 }
 
 // diagnoseState returns the diagnosis for the state of a signer that has a trusted key.
 func (s signerInput) diagnoseState() diagnosis {
 	switch state := s.State(); {
 	case state == account.SignerOK:
-		return because(fmt.Sprintf("The signer works; its certificate expires on %s, and the engine creates the next one %s before.",
+		return because(fmt.Sprintf("The signer works. Its certificate expires on %s, and the engine creates the next certificate %s earlier.",
 			clock.Stamp(s.CertificateEnds()), formatDuration(s.RenewBefore)))
 	case s.Health.KeyTrialLacksUser:
 		return s.untestable()
 	case state == account.SignerRefused:
-		return s.refusal("The identity domain issues none")
+		return s.refusal("The identity domain issues no tokens")
 	case state == account.SignerUnreachable:
 		return s.unreachable()
 	}
 
-	return because("The signer was changed, and the identity domain has not been queried since.").do("Check the signer.", s.checkCommand())
+	return because("The signer was changed, and the identity domain has not been queried since.").do("Run the command to test the signer.", s.checkCommand())
 }
 
 func (s signerInput) untestable() diagnosis {
-	return because("It cannot be tested, because " + NoTrialUserAdvice(s.name) + ".")
+	return because("The key cannot be tested, because " + NoTrialUserAdvice(s.name) + ".")
 }
 
 func (s signerInput) unreachable() diagnosis {
-	cause := "does not respond"
-	step := "Check url, ca_cert and the network between Vault and it."
+	cause := "is unavailable"
+	step := "Check the signer's url and ca_cert, and the network between Vault and the domain."
 	if s.Health.Throttled {
 		cause = "throttles all token requests"
-		step = "Find the other clients that use up its rate limit."
+		step = "Find the other clients that use up the domain's rate limit."
 	}
 	return because(fmt.Sprintf("The identity domain %s (%s).", cause, s.Health.Detail)).
 		do(step, s.checkCommand())
@@ -129,8 +129,8 @@ func (s signerInput) unreachable() diagnosis {
 
 // NoTrialUserAdvice returns the advice for a signer whose key cannot be tested, because there is no user to request a token for.
 func NoTrialUserAdvice(name string) string {
-	return fmt.Sprintf("the signer needs a user to request a token for: write an integration with signer=%s, "+
-		"which verifies the key, or write the whole list allowed_usernames with a full name",
+	return fmt.Sprintf("the signer needs a user to request a token for. Write an integration with signer=%s, which verifies the key, or write the "+
+		"whole list allowed_usernames again, with a user's full name added",
 		name)
 }
 
@@ -167,22 +167,23 @@ func (s signerInput) refusal(opening string) diagnosis {
 	}
 
 	user := strings.TrimSpace("the user " + s.Health.TestedUsername) // TestedUsername is empty if no token was requested for a user
-	cause := "it gives no reason"
+	cause := "and gives no reason"
 	step := ""
 	switch s.Health.Refusal {
 	case oracle.ClientRefused:
-		cause = "it rejects the application"
+		cause = "because it rejects the application"
 		step = "Check that client_id is right, that the application is active, and that the certificate " + key.Alias +
 			" is imported under its alias both in the application and in the trusted partner certificates."
 	case oracle.AssertionRefused:
-		cause = "it does not trust the assertion"
+		cause = "because it does not trust the assertion"
 		step = "Check that the certificate " + key.Alias + " is among the trusted partner certificates under its alias, that " + user +
 			" exists in this domain and is active, and that audience and Vault's clock are right."
 	case oracle.ScopeRefused:
-		cause = "it does not know the scope"
+		cause = "because it does not know the scope"
 		step = "Copy the scope again from Oracle Applications Cloud (Fusion) in this domain."
 	case oracle.OtherRefusal:
-		step = "Check that the certificate " + key.Alias + " is imported under its alias in both places, that the application and " + user +
+		step = "Check that the certificate " + key.Alias + " is imported under its alias both in the application and in the trusted partner " +
+			"certificates, that the application and " + user +
 			" are active, and that client_id, scope and Vault's clock are right."
 	case oracle.NotRefused:
 	}
@@ -191,7 +192,7 @@ func (s signerInput) refusal(opening string) diagnosis {
 		cause += " (" + s.Health.Detail + ")"
 	}
 
-	d := because(opening+": "+cause+".").do(step, s.checkCommand())
+	d := because(opening+", "+cause+".").do(step, s.checkCommand())
 	// The step for a wrong scope is the only one that does not mention the certificate, so it needs no command to show it.
 	if s.Health.Refusal == oracle.ScopeRefused {
 		return d
@@ -208,20 +209,20 @@ func (s signerInput) diagnoseNextKey() diagnosis {
 		return diagnosis{}
 	case !waits:
 		return because("The next key is overdue, because no sweep has created it.").
-			do("Create it now.", unclassifiedAction(s.mount.Write("signers/"+s.name+"/rotate")))
+			do("Run the command to create the key now.", unclassifiedAction(s.mount.Write("signers/"+s.name+"/rotate")))
 	case s.Directory != "" && s.CertificateLimitReached() && !next.CertificateImported:
 		return is(fmt.Sprintf("is imported once an old one is removed, because a signer keeps at most %d in the domain", account.MaxCertificates))
 	case s.Directory != "" && next.ImportOrRemovalError != "":
 		return is("could not be imported by the directory "+s.Directory+" "+next.ImportOrRemovalError).
-			do("To import it by hand, read it and follow its steps.", s.certificateCommand())
+			do("Run the command, which shows the certificate and the steps to import it by hand.", s.certificateCommand())
 	case s.Directory != "" && next.CertificateImported:
 		return is("was imported by the directory " + s.Directory).note(s.trialNote(next))
 	case s.Directory != "":
 		return is("is being imported by the directory " + s.Directory)
 	}
 
-	return because("The identity domain does not trust the new key yet.").
-		do("Read the next certificate, "+next.Alias+", and follow its steps to import it.", s.certificateCommand()).
+	return because("The identity domain does not trust the signer's next certificate yet.").
+		do("Run the command, which shows that certificate ("+next.Alias+") and the steps to import it.", s.certificateCommand()).
 		note(s.trialNote(next))
 }
 
@@ -229,9 +230,9 @@ func (s signerInput) diagnoseNextKey() diagnosis {
 func (s signerInput) trialNote(next account.SigningKey) string {
 	switch {
 	case s.Health.KeyTrialLacksUser:
-		return "To test it, " + NoTrialUserAdvice(s.name) + "."
+		return "To test the new key, " + NoTrialUserAdvice(s.name) + "."
 	case next.TrialError != "":
-		return fmt.Sprintf("Its last trial got no token (%s).", next.TrialError)
+		return fmt.Sprintf("The last test of the new key got no token (%s).", next.TrialError)
 	}
 	return ""
 }
@@ -244,9 +245,11 @@ func (s signerInput) retiredKeyNotes() []string {
 		case k.Phase != account.KeyRetired:
 		case s.Directory != "" && k.ImportOrRemovalError != "":
 			notes = append(notes, fmt.Sprintf("The old certificate %s could not be removed by the directory %s %s, "+
-				"or remove it in Oracle's console, in both places.", k.Alias, s.Directory, k.ImportOrRemovalError))
+				"or remove the certificate in Oracle's console, both from the application and from the trusted partner certificates.", k.Alias,
+				s.Directory, k.ImportOrRemovalError))
 		case s.Directory == "":
-			notes = append(notes, fmt.Sprintf("After %s, nothing needs the certificate %s: remove it in Oracle's console, in both places.",
+			notes = append(notes, fmt.Sprintf("After %s, nothing needs the certificate %s. Remove the certificate in Oracle's console, both from the "+
+				"application and from the trusted partner certificates.",
 				clock.Stamp(k.LastTokenExpiry), k.Alias))
 		}
 	}

@@ -30,7 +30,7 @@ func (t messageInput) diagnoseSignerTokenReason() diagnosis {
 		d.notes = nil // the signer's own status shows these notes
 		return d.note(fmt.Sprintf("This concerns all integrations of the signer %s.", t.Token.SignerName))
 	case account.ReasonCertificateExpiring:
-		return because(fmt.Sprintf("The certificate of the signer %s expires on %s, and the identity domain does not trust the next one yet.",
+		return because(fmt.Sprintf("The certificate of the signer %s expires on %s, and the identity domain does not trust the next certificate yet.",
 			t.Token.SignerName, clock.Stamp(t.Token.Signer.CertificateEnds()))).do(importStep, t.signer().certificateCommand())
 	case account.ReasonCertificateExpired:
 		return because(fmt.Sprintf("The certificate of the signer %s expired on %s, so the identity domain issues no tokens.",
@@ -47,7 +47,7 @@ func (t messageInput) signer() signerInput {
 
 // tokenNotIssued returns the diagnosis for a user who gets no token. An application may have locked that user with a wrong password.
 func (t messageInput) tokenNotIssued() diagnosis {
-	step := "Check that the user is in that domain with the same spelling, active and not locked. If so, check the signer."
+	step := "Check that the user is in that domain under exactly this name, and is active and not locked. If the user is fine, check the signer's settings."
 	if !t.Integration.NoPassword {
 		step += " Before an unlock, " + t.stopFailingAppsClause() + " until the engine has logged in."
 	}
@@ -63,7 +63,8 @@ func (t messageInput) tokenNeverChecked() diagnosis {
 	case !t.firstTokenNeedsCountReset():
 		return d.do(scheduledStep, t.checkCommand())
 	case t.TokenLoginKind() == account.LoginByClientSecret:
-		return d.do("Check that Fusion has an active user of this name, and then test a token.", t.target().release()).note(tokensHeldClause + ".")
+		return d.do("Check that Fusion has an active user whose name is the client ID, and then run the command to test a token.",
+			t.target().release()).note(tokensHeldClause + ".")
 	}
 	return d.caution(mayLockCause).do(t.countResetStepForToken(), t.target().releaseWithCountReset())
 }
@@ -77,9 +78,9 @@ func (t messageInput) firstTokenNeedsCountReset() bool {
 // countResetStepForToken returns the step that lets the engine send a token after lockout.MaxInARow failures.
 func (t messageInput) countResetStepForToken() string {
 	if t.Integration.NoPassword {
-		return "Lock and unlock the user in Fusion, and confirm that to the engine."
+		return "Lock and unlock the user in Fusion, and " + confirmResetClause + "."
 	}
-	return sentence(t.stopFailingAppsClause() + ", " + resetCountClause + ", and confirm that to the engine")
+	return sentence(t.stopFailingAppsClause() + ", " + resetCountClause + ", and " + confirmResetClause)
 }
 
 // withStoppedTokenChecksRepair returns d for a user without a password. If the guard has stopped the checks although the last token was not
@@ -92,31 +93,31 @@ func (t messageInput) withStoppedTokenChecksRepair(d diagnosis) diagnosis {
 
 	switch denial := lockout.AllowToken(t.Ledger, t.now).Denial; {
 	case denial == lockout.DenyLastAttempt:
-		return d.do("Stop the application that sends a wrong password, lock and unlock the user, and run a check.", t.checkCommand()).
+		return d.do("Stop the application that sends a wrong password, lock and unlock the user, and "+checkClause+".", t.checkCommand()).
 			caution(lastAttemptCause)
 	case denial != lockout.DenyRefusedInARow:
 		return d
 	case t.TokenLoginKind() == account.LoginByClientSecret:
-		return d.do("Release the hold, which tests a token.", t.target().release())
+		return d.do("Run the command to release the hold, so that the engine tests a token again.", t.target().release())
 	}
 	return d.do(t.countResetStepForToken(), t.target().releaseWithCountReset()).caution(mayLockCause)
 }
 
 // tokensHeldClause is the clause for a user whose tokens the guard does not let the engine send.
-const tokensHeldClause = "The engine stopped testing tokens, because rejected ones may count towards a lock"
+const tokensHeldClause = "The engine stopped testing tokens, because rejected tokens may count towards a lock"
 
 // tokenRefused returns the diagnosis for a token that the pod refused, with the way to resume token checks.
 func (t messageInput) tokenRefused() diagnosis {
 	d := because("The identity domain issues tokens for " + t.Integration.Username + ", but the pod rejects them.")
-	step := fmt.Sprintf("Check that the signer %s has the domain and the scope of this pod, "+
-		"and that the user is active in Fusion with the same spelling.", t.Token.SignerName)
+	step := fmt.Sprintf("Check that the signer %s has this pod's identity domain and scope, and that the user is active in Fusion under exactly this "+
+		"name.", t.Token.SignerName)
 	switch denial := lockout.AllowToken(t.Ledger, t.now).Denial; {
 	case denial == lockout.DenyRefusedInARow:
 		return d.do(Paragraph(step, t.countResetStepForToken()), t.target().releaseWithCountReset()).note(tokensHeldClause + ".")
 	case denial == lockout.DenyLastAttempt:
 		return d.do(step+" Stop the client whose logins fail, then lock and unlock the user.", t.checkCommand()).note(tokensHeldClause + ".")
 	case t.TokenChecksSuspended():
-		return d.do(step, t.target().release()).note("The engine tries again after the next login by password, or at once after a release.")
+		return d.do(step, t.target().release()).note("The engine tries again after the next login by password, or at once if you run the command.")
 	}
 
 	return d.do(step, t.checkCommand()).note("The engine tries again after an hour, then at longer intervals.")

@@ -10,7 +10,7 @@ import (
 
 // NoGuessAdvice follows the request for a password's date. A date that is too late hides the expiry, and one that is too early makes a
 // working password critical.
-const NoGuessAdvice = "Do not guess: if nobody knows the day, replace the password."
+const NoGuessAdvice = "If nobody knows the date, do not guess, but replace the password."
 
 const dateField = "password_set_time=YYYY-MM-DD"
 
@@ -21,8 +21,9 @@ func DateCommand(mount shell.Mount, name string) string {
 
 // undated returns the diagnosis for the password of an integration or a directory that was stored without its date.
 func undated(username string, latestExpiry time.Time, target commandTarget) diagnosis {
-	return because("The password of "+username+" was stored without its date, so it can expire on any day until "+clock.Stamp(latestExpiry)+".").
-		do("Give the day on which it was set in Fusion. "+NoGuessAdvice, unclassifiedAction(target.mount.Patch(target.entryPath, dateField)))
+	return because("The password of "+username+" can expire on any day until "+clock.Stamp(latestExpiry)+", because Vault does not know when it was set.").
+		do("Run the command with the date on which the password was set in Fusion. "+NoGuessAdvice,
+			unclassifiedAction(target.mount.Patch(target.entryPath, dateField)))
 }
 
 func acceptUnknownExpiryNote(target commandTarget) string {
@@ -34,7 +35,7 @@ func (t messageInput) expiryUnknown() diagnosis {
 	d := undated(t.Integration.Username, t.Expiry(), t.target())
 	replacement := t.withReplacePasswordRepair(diagnosis{}, "")
 	if command := cmp.Or(replacement.changePasswordCommand, replacement.action.command); command != "" {
-		d = d.note(Paragraph(replacement.step, offerCommandText("To replace it", unclassifiedAction(command))))
+		d = d.note(Paragraph(replacement.step, offerCommandText("To replace the password", unclassifiedAction(command))))
 	}
 	return d.note(acceptUnknownExpiryNote(t.target()))
 }

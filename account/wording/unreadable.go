@@ -14,24 +14,24 @@ func (t messageInput) unreadable() diagnosis {
 	}
 
 	if !e.Damaged {
-		return because("Vault's storage cannot read "+e.What+", so the engine neither checks nor rotates.").withEffect(effect).
-			do("It reads the entry again each minute. Look for the cause in Vault's log. If the error lasts for ten minutes, `"+
-				t.Mount.Read("status/"+t.Integration.Name)+"` says how to repair the entry.", action{})
+		return because("Vault's storage cannot read "+e.What+", so the engine cannot run checks or rotations.").withEffect(effect).
+			do("Look for the cause in Vault's log. The engine reads the entry again each minute. If the error lasts for ten minutes, `"+
+				t.Mount.Read("status/"+t.Integration.Name)+"` says how to fix the entry.", action{})
 	}
 
-	d := because(sentence(e.What + " is damaged in Vault's storage, so the engine neither checks nor rotates")).withEffect(effect)
+	d := because(sentence(e.What + " is damaged in Vault's storage, so the engine cannot run checks or rotations")).withEffect(effect)
 	if e.LedgerOwner != (account.PasswordOwner{}) {
 		target := ownerTarget(e.LedgerOwner, e.LedgerSide)
 		target.mount = t.Mount
 		return d.do(countResetStep, target.releaseWithCountReset()).withAdminRequiredNotice(t.Mount)
 	}
 
-	step := "Restore the entry from a backup, or delete it and write it again."
+	step := "Restore the entry from a backup, or run the command to delete the entry, and then write it again."
 	switch {
 	case own:
-		step += " If the engine had generated its password, set a new one in Fusion."
+		step += " If the engine had generated the password, set a new password in Fusion."
 	case e.Path == "config":
-		step += " Write it at once, because the default audit_retention may delete old audit events meanwhile."
+		step += " Write the config at once, because the default audit_retention may delete old audit events meanwhile."
 	}
 	return d.do(step, unclassifiedAction(t.Mount.Delete(e.Path))).withAdminRequiredNotice(t.Mount)
 }

@@ -39,7 +39,7 @@ func (t messageInput) withRetirementAlternative(d diagnosis) diagnosis {
 // withRetirementRepair returns d with the removal of the password in place of every other repair.
 func (t messageInput) withRetirementRepair(d diagnosis) diagnosis {
 	d.notes = nil
-	return d.do("Retire the unused password, unless an application keeps a copy or reads it less than monthly.", t.retireCommand())
+	return d.do("Retire the unused password, unless an application keeps its own copy, or reads the password less than once a month.", t.retireCommand())
 }
 
 // repairInsteadOfRetireNote returns a note that offers the given repair to people who want to keep the password instead of retiring it. It returns
@@ -48,5 +48,5 @@ func (t messageInput) repairInsteadOfRetireNote(repair diagnosis) string {
 	if repair.action.kind == noAction || repair.action.kind == retireAction {
 		return ""
 	}
-	return "If an application still needs the password, " + lowerFirst(repair.alternativeRepairText("For that repair"))
+	return "If an application still needs the password, " + lowerFirst(repair.alternativeRepairText("For that fix"))
 }

@@ -18,8 +18,10 @@ import (
 const (
 	watchedBlockedEffect = "Applications cannot log in as this user."
 	watchedNoEffect      = "Applications are not affected."
-	watchedChangeStep    = "Change the password in Fusion, and give the new one to whoever uses it. Then run a check."
-	watchedRenewStep     = "Before that date, change the password in Fusion, and give the new one to whoever uses it. Then run a check."
+	watchedChangeStep    = "Change the password in Fusion, and give the new password to everyone who logs in as this user. Then run the command to " +
+		"update the status."
+	watchedRenewStep = "Before that date, change the password in Fusion, and give the new password to everyone who logs in as this user. Then run " +
+		"the command to update the status."
 )
 
 // diagnoseWatched returns the complete diagnosis of a watched user.
@@ -29,12 +31,12 @@ func (t messageInput) diagnoseWatched() diagnosis {
 
 	status, _ := t.WatchedStatus()
 	if status.Found == oracle.Yes && status.PasswordSetAt.IsZero() && status.CannotExpire != oracle.Yes {
-		d = d.note("The identity domain shows no date for the password, so no reminder can precede its expiry.")
+		d = d.note("The identity domain shows no date for the password, so you get no reminder before the password expires.")
 	}
 
 	silent := t.record.DirectoryAnswerMissing || t.Integration.DirectoryState == account.DirectoryUnreachable || t.directoryNeedsRepair()
 	if silent && t.verdict.Reason != account.ReasonNeverChecked && t.MayWatch() {
-		d = d.withFollowUpStep("The identity domain gives no answer at present, so this may have changed.")
+		d = d.withFollowUpStep("The identity domain does not respond at present, so this status may be outdated.")
 	}
 	return d
 }
@@ -50,31 +52,34 @@ func (t messageInput) diagnoseWatchedReason() diagnosis {
 		return t.watchedUnseen().withEffect(unknownEffect)
 	case account.ReasonNoSuchUser:
 		return because("The identity domain no longer knows "+user+", so the user was deleted or renamed.").withEffect(watchedBlockedEffect).
-			do("If the user is still needed, create it again in Fusion with its roles, and give its password to whoever uses it. "+
+			do("If the user is still needed, create it again in Fusion with its roles, and give the password to everyone who logs in as this user. "+
 				"Otherwise, delete this integration.", action{})
 	case account.ReasonLocked:
 		return t.watchedLocked().withEffect(watchedBlockedEffect)
 	case account.ReasonInactive:
 		return because(user+" is not active in the identity domain.").withEffect(watchedBlockedEffect).
-			do("Find out why the user was deactivated. If it is still needed, activate it in Fusion, and run a check.", check)
+			do("Find out why the user was deactivated. If the user is still needed, activate the user in Fusion, and run the command to update the "+
+				"status.", check)
 	case account.ReasonMustChange:
 		return because(user+" must change its password.").withEffect(watchedBlockedEffect).
-			do("Sign in to Fusion as that user, change the password, and give the new one to whoever uses it. Then run a check.", check)
+			do("Sign in to Fusion as that user, change the password, and give the new password to everyone who logs in as this user. Then run the "+
+				"command to update the status.", check)
 	case account.ReasonExpired:
 		return because("The password of "+user+" has expired.").withEffect(watchedBlockedEffect).do(watchedChangeStep, check)
 	case account.ReasonPastExpiry:
-		return because("By its age, the password of "+user+" expired on "+t.ExpiryTimeText()+".").
+		return because("The password of "+user+" probably expired on "+t.ExpiryTimeText()+".").
 			withEffect("Applications may be unable to log in as this user.").do(watchedChangeStep, check)
 	case account.ReasonExpiring:
 		return t.watchedExpiring(t.Expiry(), t.ExpiryAndLockRules().MaxAgeUnenforced)
 	case account.ReasonPastMaxAge:
-		return because("Oracle does not expire the password of "+user+", but it passed password_max_age on "+t.ExpiryTimeText()+".").
+		return because("Oracle does not expire the password of "+user+", but the password passed the policy's password_max_age on "+t.ExpiryTimeText()+".").
 			withEffect(watchedNoEffect).do(watchedChangeStep, check).note("To accept older passwords, raise password_max_age, or set it to 0.")
 	case account.ReasonForeignFailedLogins:
 		return t.watchedFailedLogins()
 	case account.ReasonDisabledInVault:
-		return because("The integration is disabled in Vault, but nobody gets the login of the watched user "+user+" from there.").withEffect(watchedNoEffect).
-			do("To end that access, deactivate the user in Fusion. Otherwise, enable the integration again.", t.target().patch("disabled=false"))
+		return because("The integration is disabled in Vault, but "+user+" can still be used, because Vault only watches this "+
+			"user.").withEffect(watchedNoEffect).
+			do("To block the user, deactivate it in Fusion. Otherwise, run the command to enable the integration again.", t.target().patch("disabled=false"))
 	case account.ReasonPaused:
 		return t.diagnoseReason()
 	}
@@ -85,35 +90,39 @@ func (t messageInput) diagnoseWatchedReason() diagnosis {
 func (t messageInput) watchedUnseen() diagnosis {
 	i := t.Integration
 	if !t.record.DirectoryAnswerMissing {
-		return because("The identity domain has not been asked about "+i.Username+" yet.").do("The next check asks it, or you can check now.", t.checkCommand())
+		return because("The identity domain has not been asked about "+i.Username+" yet.").do("Wait for the next scheduled check, or run the command "+
+			"to check now.", t.checkCommand())
 	}
-	return because(fmt.Sprintf("The directory %s gave no answer at the last check, so a lock of %s would go unnoticed.", i.Directory, i.Username)).
-		do("Read the directory to see what it needs.", t.readDirectoryCommand())
+	return because(fmt.Sprintf("The directory %s did not respond at the last check, so a lock of %s would go unnoticed.", i.Directory, i.Username)).
+		do("Run the command, which shows what the directory needs.", t.readDirectoryCommand())
 }
 
 // watchedLocked returns the diagnosis for a locked user, with the likely cause of the lock.
 func (t messageInput) watchedLocked() diagnosis {
 	status, _ := t.WatchedStatus()
 	lock := t.Integration.Username + " is locked" + lockCauseClause(account.Snapshot{}, status) // the engine has sent none of the failed logins
-	const stop = "Have its applications stopped, "
+	const stop = "Have the user's applications stopped, "
 	check := t.checkCommand()
 
 	var d diagnosis
 	switch {
 	case !lockout.LockedByLogins(status):
-		return because(lock+".").do("Find out why the user was locked, unlock it in Fusion, and run a check.", check)
+		return because(lock+".").do("Find out why the user was locked. Then unlock the user in Fusion, and run the command to update the status.", check)
 	case status.Expired == oracle.Yes || status.MustChange == oracle.Yes:
 		d = because(lock+", probably because its password has expired or must be changed.").
-			do(stop+"unlock the user and change its password in Fusion, and give the new one to whoever uses it. Then run a check.", check)
+			do(stop+"unlock the user and change its password in Fusion, and give the new password to everyone who logs in as this user. Then run the "+
+				"command to update the status.", check)
 	case !status.LastLogin.IsZero() && status.PasswordSetAt.After(status.LastLogin):
 		d = because(lock+", probably because its password was changed on "+clock.Stamp(status.PasswordSetAt)+", and has not been used since.").
-			do(stop+"give the new password to whoever uses it, unlock the user in Fusion, and run a check.", check)
+			do(stop+"give their owners the new password, and unlock the user in Fusion. Then run the command to update the status.", check)
 	default:
-		d = because(lock+".").do("Have the application that sends a wrong password stopped or corrected, unlock the user in Fusion, and run a check.", check)
+		d = because(lock+".").do("Find the application that sends a wrong password, and have its owner stop or fix it. Then unlock the user in Fusion, "+
+			"and run the command to update the status.", check)
 	}
 
 	if end := t.Ledger.LockEnds(); !end.IsZero() && status.Rules != (oracle.PasswordAndLockRules{}) {
-		d = d.note("By the domain's rules, the lock is over by " + clock.Stamp(end) + ", but the domain may show it until the next login.")
+		d = d.note("According to the identity domain's rules, the lock is over by " + clock.Stamp(end) + ", but the domain may show the lock until the " +
+			"next login.")
 	}
 	return d
 }
@@ -121,14 +130,14 @@ func (t messageInput) watchedLocked() diagnosis {
 func (t messageInput) watchedFailedLogins() diagnosis {
 	status, _ := t.WatchedStatus()
 	left, _ := t.WatchedAttemptsLeft()
-	lock := "one more may lock the account"
+	lock := "one more failed login may lock the account"
 	if left > 1 {
-		lock = fmt.Sprintf("%d more may lock the account", left)
+		lock = fmt.Sprintf("%d more failed logins may lock the account", left)
 	}
 
 	return because(fmt.Sprintf("Oracle has rejected the last %s of %s, and %s.", loginCountText(*status.FailedLoginCount), t.Integration.Username, lock)).
 		withEffect("Applications may soon be locked out.").
-		do("Ask whoever uses this user to find the application that sends an old or wrong password.", action{})
+		do("Ask the people who work with this account to find the application that sends an old or wrong password.", action{})
 }
 
 // watchedExpiring returns the diagnosis for a watched user whose password expires soon, or only reaches the policy's maximum age.
@@ -145,6 +154,6 @@ func inconclusiveWatchText(s account.Snapshot, since time.Time) string {
 	if r := s.EffectiveRecord(); !r.LastCheck.Before(since) && !r.DirectoryAnswerMissing {
 		return ""
 	}
-	return "the check had no result, because the identity domain gave no answer about this watched user: to see why, run `" +
+	return "the check had no result, because the identity domain gave no response about this watched user. To see why, run `" +
 		shell.AnyMount.Read("status/"+s.Integration.Name) + "`"
 }

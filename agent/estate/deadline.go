@@ -17,7 +17,7 @@ const DeadlineWarningPeriod = 60 * account.Day
 const WatchedDeadlineAdvice = "Whoever holds the password of a watched user must move to OAuth tokens."
 
 // AfterWatchedMoveAdvice follows WatchedDeadlineAdvice. It says how the warning about a watched user ends.
-const AfterWatchedMoveAdvice = "Vault cannot see that move, so delete the integration afterwards."
+const AfterWatchedMoveAdvice = "Vault cannot see that change, so delete the integration afterwards."
 
 // DateLayout formats the deadline, and the dates that people compare with it.
 const DateLayout = "2 January 2006"

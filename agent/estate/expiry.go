@@ -91,11 +91,6 @@ func (s Status) ReminderFacts(now time.Time) wording.ReminderFacts {
 		Retirable:                   s.Retirement == account.RetirementAdvised,
 		OmitChangePasswordCommand:   s.RotationInProgress() || onlyTokensRead,
 	}
-	if s.State == account.StateOK && s.OK() && s.Rules.ExpiryWarningSeconds != nil {
-		if warns := r.Expiry.Add(-time.Duration(*s.Rules.ExpiryWarningSeconds) * time.Second); now.Before(warns) {
-			r.StatusOKUntil = warns
-		}
-	}
 	if s.Standby != nil {
 		r.StandbyUsername = s.Standby.Username
 	}

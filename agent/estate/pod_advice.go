@@ -56,14 +56,14 @@ func oracleMessageText(members []Symptom) (text string) {
 			quoted = s
 			text = " For " + s.IntegrationName + ", " + wording.Quote(s.OracleMessage)
 		case !wording.SameExplanation(s.OracleMessage, quoted.OracleMessage, s.Username, quoted.Username):
-			return text + " Its words differ for others, so read their status first."
+			return text + " Oracle gives other explanations for other users, so read the status of each user first."
 		}
 	}
 	return text
 }
 
 // seeStatusAdvice is the last sentence of advice whose command shows the status of only the first of several integrations.
-const seeStatusAdvice = " For each of them, status NAME shows the next step."
+const seeStatusAdvice = " For each integration, the command status NAME shows the next step."
 
 // stopApplicationsAdvice is the first step when a pod rejects several users, because applications that keep failing to log in lock their
 // users.
@@ -79,8 +79,8 @@ func podReleaseCommand(s Symptom) string {
 func refusalsNearDeadlineMessage(releases bool) string {
 	const opening = "Applications probably cannot log in. Oracle rejects several users of this pod. " + wording.DeadlineAdvice
 	if releases {
-		return opening + stopApplicationsAdvice + " Change no password yet. If it was an outage, test each user once when the pod accepts logins. " +
-			"After a refresh, follow the runbook."
+		return opening + stopApplicationsAdvice + " Do not change any password yet. If the pod had an outage that is over, run the command to test " +
+			"each login once. After an environment refresh, follow the runbook."
 	}
 	return opening + " Otherwise, look in Fusion for locks and changed passwords." + seeStatusAdvice
 }
@@ -89,7 +89,8 @@ func refusalsNearDeadlineMessage(releases bool) string {
 func unansweredLoginAdvice(first Symptom) wording.Advice {
 	return wording.Advice{
 		Message: "Applications probably cannot reach Oracle. Logins of several users of this pod got no response, so the engine has stopped " +
-			"logging in. Change no password yet. When the pod accepts logins, test each user once. After a refresh, follow the runbook instead.",
+			"logging in. Do not change any password yet. When the pod accepts logins again, run the command, which tests each user's login once. If " +
+			"the pod was refreshed from another environment, follow the runbook instead.",
 		RepairCommand: podReleaseCommand(first),
 	}
 }
@@ -97,13 +98,15 @@ func unansweredLoginAdvice(first Symptom) wording.Advice {
 // podRefusesClientsAdvice returns the advice for a pod that rejects the tokens of several client secrets. Its command is a release even if
 // an earlier release has failed, because clients can be released after any number of refusals.
 func podRefusesClientsAdvice(first Symptom, released bool) wording.Advice {
-	cause := "This pod rejects the tokens of several clients, which points to an outage, missing users after a refresh, or the end of this grant."
+	cause := "This pod rejects the tokens of several clients. The pod may have an outage, an environment refresh may have removed the clients' users, " +
+		"or Oracle may no longer accept tokens from client secrets."
 	if released {
-		cause = "This pod still rejects several clients' tokens after another try. Check that Fusion has an active user named like each client ID."
+		cause = "This pod still rejects several clients' tokens after another try. For each client, check that Fusion has an active user whose name is " +
+			"the client ID."
 	}
 	return wording.Advice{
-		Message: "Applications cannot log in. " + cause + " When the pod accepts tokens, test each client once. " +
-			"If Oracle has ended the grant, move to a signer.",
+		Message: "Applications cannot log in. " + cause + " When the pod accepts tokens again, run the command, which tests each client once. If " +
+			"Oracle has ended client secrets, switch to a signer (a private key in Vault).",
 		RepairCommand: podReleaseCommand(first),
 	}
 }
@@ -118,45 +121,49 @@ func refusalAdvice(reason account.Reason, first Symptom, released bool) (wording
 		if released {
 			return wording.Advice{
 				Message: "Applications probably cannot log in. Oracle still rejects several users of this pod after another try. Look in Fusion for " +
-					"locks, and for expired or changed passwords. If the whole pod was failing, release it again when it works." + seeStatusAdvice,
+					"locks, and for expired or changed passwords. If the whole pod was failing, wait until it works, and then release the pod again, " +
+					"so that the engine retries each login." + seeStatusAdvice,
 				RepairCommand: show,
 			}, true
 		}
 		return wording.Advice{
-			Message: "Applications probably cannot log in. Oracle rejects several users of this pod, which points to an outage, " +
-				"a block of Vault's address, or a refresh." + stopApplicationsAdvice + " Change no password yet. " +
-				"When the pod accepts logins, test each user once. If that fails, or after a refresh, follow the runbook.",
+			Message: "Applications probably cannot log in. Oracle rejects several users of this pod. The likely cause is an outage, a block on Vault's " +
+				"IP address, or an environment refresh." + stopApplicationsAdvice +
+				" Do not change any password yet. When the pod accepts logins again, run the command, which tests each user's login once. If logins still fail, or if " +
+				"the pod was refreshed, follow the runbook.",
 			RepairCommand: release,
 		}, true
 	case account.ReasonTokenRefused:
 		if released {
 			return wording.Advice{
 				Message: "Applications that read tokens cannot log in. This pod still rejects several users' tokens after another try. Check the " +
-					"signer's scope, and look in Fusion for locks. If the whole pod was failing, release it again when it works." + seeStatusAdvice,
+					"signer's scope, and look in Fusion for locks. If the whole pod was failing, wait until it works, and then release the pod again, " +
+					"so that the engine retries each login." + seeStatusAdvice,
 				RepairCommand: show,
 			}, true
 		}
 		return wording.Advice{
-			Message: "Applications that read tokens cannot log in. This pod rejects the tokens of several users, which points to an outage, " +
-				"a block of Vault's address, or a signer's wrong scope. When the pod accepts logins, test each user once.",
+			Message: "Applications that read tokens cannot log in. This pod rejects the tokens of several users. The likely cause is an outage, a " +
+				"block on Vault's IP address, or a wrong scope in the signer. When the pod accepts logins again, run the command, which tests each " +
+				"user's login once.",
 			RepairCommand: release,
 		}, true
 	case account.ReasonSetElsewhere:
 		return wording.Advice{
 			Message: "Applications cannot log in. Somebody has set other passwords for several users of this pod." + stopApplicationsAdvice +
-				" After a refresh, follow the runbook, which replaces them all." + seeStatusAdvice,
+				" If the pod was refreshed from another environment, follow the runbook to replace all passwords." + seeStatusAdvice,
 			RepairCommand: show,
 		}, true
 	case account.ReasonUnlockedWaiting:
 		return wording.Advice{
-			Message: "Applications may be unable to log in. Several users of this pod were unlocked or released, and Oracle can reject " +
-				"them for a while longer." + stopApplicationsAdvice + seeStatusAdvice,
+			Message: "Applications may be unable to log in. Several users of this pod were unlocked, or their holds were released, but Oracle can " +
+				"reject their logins for a while longer." + stopApplicationsAdvice + seeStatusAdvice,
 			RepairCommand: show,
 		}, true
 	case account.ReasonPasswordLoginsEnded:
 		return wording.Advice{
 			Message: "Applications that send passwords cannot log in. Oracle rejects the passwords of several users of this pod, but accepts " +
-				"their tokens, so it may have ended password logins. Let applications read tokens." + seeStatusAdvice,
+				"their tokens. Oracle may have ended password logins. Let applications read tokens from Vault instead of passwords." + seeStatusAdvice,
 			RepairCommand: show,
 		}, true
 	}

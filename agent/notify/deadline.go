@@ -13,8 +13,8 @@ import (
 // This file announces a mount's password_end_date, with a list of the integrations that still need a password.
 
 // unusedPasswordCaveat is appended to the message that no integration needs a password any more. It says what Vault cannot see.
-const unusedPasswordCaveat = " Where a password is still stored, applications have read only tokens for 35 days. " +
-	"Vault cannot see copies of it, or a job that has not run lately."
+const unusedPasswordCaveat = " Some passwords may still be stored, but applications have read only tokens for 35 days. Vault cannot tell whether an " +
+	"application keeps its own copy of a password, or whether a rarely run job still needs a password."
 
 // deadlineKey returns the key of the incident for a mount's deadline. The key contains the date, so that a change of the date ends the
 // incident and may begin a new one.
@@ -56,7 +56,8 @@ func (f *Findings) addDeadline(mount estate.Mount, now time.Time) {
 
 // deadlineText returns the text of the list for the deadline end. The advice depends on which members are watched users.
 func deadlineText(end time.Time, members []Member) string {
-	const forStored = "a signer and let their applications read tokens, or give connectors a client secret. Then remove the passwords."
+	const forStored = "a signer (a private key in Vault), and let their applications read tokens. For a connector, you can use a client secret " +
+		"instead. Then remove the passwords."
 	var watched []string
 	for _, member := range members {
 		if member.Watched {
@@ -70,10 +71,10 @@ func deadlineText(end time.Time, members []Member) string {
 	case len(watched) == len(members):
 		advice = "These users are only watched. " + estate.WatchedDeadlineAdvice + " " + estate.AfterWatchedMoveAdvice
 	default:
-		advice = estate.WatchedDeadlineAdvice + " That concerns " + usererror.SomeOf(watched) + ". Give the others " + forStored
+		advice = estate.WatchedDeadlineAdvice + " The watched users are " + usererror.SomeOf(watched) + ". Give the other integrations " + forStored
 	}
-	return "Applications that log in by password may lose access on " + displayDateText(end) + ", the unconfirmed deadline for tokens. " +
-		advice + " An administrator can change or clear password_end_date in the mount's config."
+	return "Applications that log in by password may lose access on " + displayDateText(end) + ", when Oracle is reported to start requiring OAuth tokens. " +
+		advice + " The date is unconfirmed, and an administrator can change or clear it (password_end_date in the mount's config)."
 }
 
 // deadlineCloseReason returns the outcome and the text of the message that ends a deadline incident. The outcome is "" if the incident ends
@@ -82,12 +83,12 @@ func (p *planner) deadlineCloseReason(key string, e SentIncident) (receiver.Clos
 	end, isSet := p.findings.PasswordEndDateByMount[e.Mount]
 	switch {
 	case !isSet:
-		return receiver.Closed, "The date was changed: the mount has no deadline for tokens any more."
+		return receiver.Closed, "Somebody has cleared password_end_date, so the mount no longer has a deadline for switching to tokens."
 	case key != deadlineKey(e.Mount, end):
-		return receiver.Closed, "The date was changed: the deadline for tokens is " + displayDateText(end) + "."
+		return receiver.Closed, "The deadline for switching to tokens was changed to " + displayDateText(end) + "."
 	case !p.now.Before(end):
-		return receiver.Closed, "The deadline for tokens has come, and some integrations may still need their passwords. " +
-			"If Oracle rejects one, a separate notification says so."
+		return receiver.Closed, "The deadline for switching to tokens has arrived, and some integrations may still need their passwords. " +
+			"If Oracle rejects a password, you get a separate notification."
 	case p.findings.receiverScope != nil:
 		return "", "No integration that this receiver's match selects needs a password any more." + unusedPasswordCaveat
 	}

@@ -13,9 +13,8 @@ func (p *planner) emptiedMountIncidents() (incidents []Incident) {
 				Severity: account.SeverityCritical,
 				Mount:    mount,
 				Title:    p.findings.mountTitle(mount, "all integrations are gone"),
-				Text: "Applications get no credentials, because the mount had integrations, and has none any more. " +
-					"Disabling a mount deletes all its data, which a snapshot of Vault can restore. " +
-					"If you meant to empty it, remove it from the agent's mounts.",
+				Text: "Applications get no credentials, because all integrations of the mount are gone. Disabling a mount deletes all its data, which " +
+					"you can restore from a snapshot of Vault. If you meant to empty the mount, remove it from the agent's mounts.",
 			})
 		}
 	}

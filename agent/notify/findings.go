@@ -144,7 +144,7 @@ func (f *Findings) addLateSweep(mount estate.Mount, now time.Time) {
 		return
 	}
 
-	text := fmt.Sprintf("A problem of applications may go unnoticed, because a check or rotation has been waiting for %s.", lag)
+	text := fmt.Sprintf("Problems with logins may go unnoticed, because a check or rotation has been waiting for %s.", lag)
 	if mount.SweepStartFault != "" {
 		text += " The agent cannot start a sweep: " + mount.SweepStartFault
 	}

@@ -111,7 +111,7 @@ func expiryAdvice(s estate.Status, now time.Time) (text, action string) {
 	case s.PasswordLoginsMaybeEnded: // Oracle may have ended password logins, so a new password may not help
 		return s.Message, s.RepairCommand
 	case s.RotatesInTime(now): // nobody needs to act yet
-		return "Applications lose access if the next rotation fails. " + renewal.ExpiryText() + " Vault is due to rotate it on " +
+		return "Applications lose access if the next rotation fails. " + renewal.ExpiryText() + " The next rotation is scheduled for " +
 			clock.Stamp(*s.NextRotation) + ".", ""
 	case s.Reason == account.ReasonExpiring && s.Message != "": // the engine already gives the advice
 		return s.Message, s.RepairCommand

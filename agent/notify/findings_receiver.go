@@ -20,7 +20,7 @@ func (f *Findings) addReceiver(r estate.Receiver, now time.Time) {
 			Severity: account.SeverityCritical,
 			Since:    r.FailingSince,
 			Title:    "receiver " + r.Name + ": gets no notifications",
-			Text:     fmt.Sprintf("Notifications do not reach the receiver %s. The agent keeps them, and tries again.\n%s", r.Name, r.Fault),
+			Text:     fmt.Sprintf("Notifications do not reach the receiver %s. The agent keeps the notifications, and tries again.\n%s", r.Name, r.Fault),
 		})
 	case r.Waiting > 0, r.Untested, r.Failing(): // after a restart, only a delivery or a probe shows whether the receiver works again
 		f.IncidentKeysToKeepOpen[key] = true

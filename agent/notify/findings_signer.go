@@ -54,7 +54,7 @@ func (f *Findings) signerIncident(key string, signer estate.Signer, integrations
 		State:         string(standing),
 		Severity:      signer.Severity,
 		Title:         f.entryTitle(signer.Mount, name, signer.URL, withSpaces(string(standing))),
-		Text:          signer.Message + fmt.Sprintf(" Integrations that use it: %d.", integrations),
+		Text:          signer.Message + fmt.Sprintf(" Integrations that use this signer: %d.", integrations),
 		RepairCommand: signer.RepairCommand,
 		Mount:         signer.Mount,
 		Name:          name,
@@ -70,7 +70,7 @@ func (f *Findings) signerIncident(key string, signer estate.Signer, integrations
 			incident.Reason = string(account.ReasonCertificateExpiring)
 		}
 		if signer.DisplayState() != estate.SignerCertificateExpiring {
-			incident.Text += " Its certificate expires on " + clock.Stamp(*signer.CertificateExpiry()) + "."
+			incident.Text += " The signer's certificate expires on " + clock.Stamp(*signer.CertificateExpiry()) + "."
 		}
 	}
 	return incident

@@ -135,9 +135,9 @@ func emptyMatchWarningText(selected int, misses []estate.UnmatchedPattern) strin
 
 	switch {
 	case len(places) > 0:
-		return "No integration matches " + strings.Join(places, ", or ") + ": correct or remove that in the agent's configuration."
+		return "No integration matches " + strings.Join(places, ", or ") + ". Correct or remove each such value in the agent's configuration."
 	case selected == 0:
-		return "No integration matches all lists of match at once: correct or remove one in the agent's configuration."
+		return "No integration matches all lists of match at once. Correct or remove a list in the agent's configuration."
 	}
 	return ""
 }

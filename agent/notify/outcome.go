@@ -88,8 +88,8 @@ func (p *planner) leftScope(key string, e SentIncident) bool {
 func (p *planner) incidentCloseReason(key string, e SentIncident) (receiver.CloseReason, string) {
 	switch {
 	case p.leftScope(key, e):
-		return receiver.Closed, "The problem may continue, but this receiver's match no longer selects it, as after a change of owner. " +
-			"Other receivers are told of it."
+		return receiver.Closed, "The problem may continue, but you get no more notifications about it. The match setting of this receiver no longer " +
+			"selects the integration, for example because its owner has changed. Other receivers are still notified."
 	case e.State == StateReceiverFailing && p.findings.StatesByKey[key] == "":
 		return receiver.Closed, "The receiver was removed from the agent's configuration."
 	case e.State == StateReceiverFailing:
@@ -99,11 +99,12 @@ func (p *planner) incidentCloseReason(key string, e SentIncident) (receiver.Clos
 	case e.State == StatePasswordsEnding:
 		return p.deadlineCloseReason(key, e)
 	case e.State == StateExpiryUnknown:
-		return "", "No password of this pod waits for its date any more."
+		return "", "No password of this pod has an unknown expiry date any more."
 	case p.expiryReached(key, e):
-		return receiver.Closed, "The expiry date has been reached. If the password has expired, a separate notification says so."
+		return receiver.Closed, "The expiry date has been reached. If the password has expired, you get a separate notification."
 	case p.onlyOtherTeamsRecovered(key, e):
-		return receiver.Changed, "The problem no longer points to a fault of the pod. Each user that Oracle still rejects is reported separately."
+		return receiver.Changed, "The rejected logins no longer look like a fault of the whole pod. You get a separate notification for each user that " +
+			"Oracle still rejects."
 	case e.State == StateSourceDown:
 		return "", "The mount can be read again."
 	case e.State == StateMountEmpty:
@@ -130,7 +131,7 @@ func (p *planner) subjectsCloseReason(subjects []string, e SentIncident) (receiv
 	isOver := func(subject string) bool { return p.closeReasonFor(subject, e) == "" }
 	mayWork := func(subject string) bool { return !p.incidentsByKey[subject].Symptom.RefusedAfterRelease }
 	unproven := slices.DeleteFunc(slices.Clone(subjects), isOver)
-	problem := problemName(e.State, e.Reason)
+	problem := problemInWords(e.State, e.Reason)
 	notKnown := fmt.Sprintf("It is not known whether the problem (%s) is over.", problem)
 
 	switch {
@@ -140,10 +141,11 @@ func (p *planner) subjectsCloseReason(subjects []string, e SentIncident) (receiv
 		outcome, text := p.explainUnprovenRecovery(unproven, e)
 		return outcome, notKnown + " " + text
 	case len(unproven) > 0 && !slices.ContainsFunc(unproven, mayWork):
-		return receiver.PartlyResolved, fmt.Sprintf("The problem (%s) is over for %d of %d. Oracle still rejects the rest, which are reported separately.",
+		return receiver.PartlyResolved, fmt.Sprintf("The problem (%s) is over for %d of %d integrations. You get separate notifications for those that "+
+			"Oracle still rejects.",
 			problem, len(subjects)-len(unproven), len(subjects))
 	case len(unproven) > 0:
-		return receiver.PartlyResolved, fmt.Sprintf("The problem (%s) is over for %d of %d. That is not known for the rest: %s.",
+		return receiver.PartlyResolved, fmt.Sprintf("The problem (%s) is over for %d of %d integrations. It may continue for the rest, whose states are: %s.",
 			problem, len(subjects)-len(unproven), len(subjects), p.stateCountsText(unproven))
 	}
 	return "", p.recoveryText(subjects, e)
@@ -158,7 +160,7 @@ func (p *planner) recoveryText(subjects []string, e SentIncident) string {
 	}
 
 	aboutExpiry := e.isExpiryReminder() || e.State == string(account.StateExpiring)
-	over := "The problem (" + problemName(e.State, e.Reason) + ") is over"
+	over := "The problem (" + problemInWords(e.State, e.Reason) + ") is over"
 	hasPassword := func(key string) bool { return !p.findings.HasNoPasswordByKey[key] }
 	switch {
 	case aboutExpiry && !slices.ContainsFunc(subjects, hasPassword):
@@ -166,17 +168,17 @@ func (p *planner) recoveryText(subjects []string, e SentIncident) string {
 	case aboutExpiry:
 		over = "The expiry date has changed"
 	case e.Reason == string(account.ReasonForeignFailedLogins) && !watched:
-		over = "No other application's login has failed for a day"
+		over = "The engine has seen no failed logins from other applications for a day"
 	}
 	switch state := p.findings.StatesByKey[subjects[0]]; {
 	case len(subjects) > 1:
-		over += fmt.Sprintf(" for all %d", len(subjects))
+		over += " for " + allSubjectsText(subjects)
 	case state != string(account.StateOK):
 		over += ", and the state is " + withSpaces(state)
 	}
 	sentences = append(sentences, over+".")
 	if watched {
-		sentences = append(sentences, "The engine cannot test the login of a watched user, so ask whoever uses it whether it works.")
+		sentences = append(sentences, "The engine cannot test the login of a watched user, so ask the people who use the account whether logins work.")
 	}
 
 	// The message for a group or an outage, whose Name is empty, mentions the next expiry only if the problem was an expiry.
@@ -185,6 +187,18 @@ func (p *planner) recoveryText(subjects []string, e SentIncident) string {
 		sentences = append(sentences, expirySentence(password, len(subjects), e))
 	}
 	return strings.Join(sentences, " ")
+}
+
+// allSubjectsText returns words such as "all 20 integrations" for several subjects.
+func allSubjectsText(subjects []string) string {
+	noun := "integrations"
+	if slices.ContainsFunc(subjects, func(key string) bool { return !isIntegration(key) }) {
+		noun = "entries in Vault"
+	}
+	if len(subjects) == 2 {
+		return "both " + noun
+	}
+	return fmt.Sprintf("all %d %s", len(subjects), noun)
 }
 
 // expirySentence returns a sentence about the password that expires first among the subjects of e.
@@ -248,11 +262,11 @@ func (p *planner) explainUnprovenRecovery(subjects []string, e SentIncident) (re
 	case pauseMessage != "":
 		return outcome, pauseMessage
 	case len(subjects) > 1:
-		return outcome, "Their states have changed: " + p.stateCountsText(subjects) + "."
+		return outcome, "The integrations now have these states: " + p.stateCountsText(subjects) + "."
 	case outcome == receiver.Deleted:
-		return outcome, "It was deleted from Vault."
+		return outcome, "The entry was deleted from Vault, so the engine no longer checks it."
 	}
-	return outcome, fmt.Sprintf("The state is %s.", withSpaces(p.findings.StatesByKey[first]))
+	return outcome, fmt.Sprintf("The state is now %s.", withSpaces(p.findings.StatesByKey[first]))
 }
 
 // stateCountsText returns a list such as "1 deleted, 2 paused".
@@ -283,9 +297,9 @@ func (p *planner) earlierProblemNote(i Incident) string {
 		return ""
 	}
 
-	problem := problemName(before.State, before.Reason)
+	problem := problemInWords(before.State, before.Reason)
 	switch {
-	case problem == problemName(i.State, i.Reason):
+	case problemName(before.State, before.Reason) == problemName(i.State, i.Reason):
 		return " The problem is less severe than before."
 	case stateProvesRecovery(before.State, i.State):
 		return fmt.Sprintf(" The earlier problem (%s) is over.", problem)

@@ -25,7 +25,7 @@ func (f *Findings) addRoleChange(status estate.Status, now time.Time) {
 	}
 
 	text := "Applications may have gained or lost access, because roles changed in Oracle. " +
-		"If that was not planned, undo it in Fusion's Security Console."
+		"If the change was not planned, undo it in Fusion's Security Console."
 	if len(change.Added) > 0 {
 		text += "\nAdded: " + strings.Join(change.Added, ", ")
 	}

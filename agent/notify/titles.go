@@ -58,4 +58,22 @@ func problemName(state, reason string) string {
 	return withSpaces(state)
 }
 
+// problemInWords returns a problem's name for the text of a message, where the name of a state alone would be hard to understand.
+func problemInWords(state, reason string) string {
+	name := problemName(state, reason)
+	return cmp.Or(plainProblemNames[name], name)
+}
+
+var plainProblemNames = map[string]string{
+	"client secret old": "old client secret",
+	"expiry unknown":    "unknown expiry date",
+	"held":              "the engine had stopped logging in",
+	"limited":           "limited access to data",
+	"locked":            "locked user",
+	"rejected":          "rejected logins",
+	"rotation stopped":  "failed rotation",
+	"standby trouble":   "trouble with the standby account",
+	"unreachable":       "Oracle was unreachable",
+}
+
 func withSpaces(word string) string { return strings.ReplaceAll(word, "_", " ") }

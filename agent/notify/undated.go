@@ -41,8 +41,8 @@ func (f *Findings) addUnknownExpiries(mount estate.Mount) {
 			Mount:     mount.Path,
 			ServerURL: statuses[0].ServerURL,
 			Title:     f.podTitle(mount.Path, pod, "password expiry unknown"),
-			Text: "Applications may lose access without a reminder, because these passwords were stored without their dates. " +
-				"Give each the day on which it was set in Fusion. " + wording.NoGuessAdvice,
+			Text: "Applications may lose access without a reminder, because Vault does not know when these passwords were set, or when they expire. " +
+				"For each integration, run the command with the date on which its password was set in Fusion. " + wording.NoGuessAdvice,
 		}
 		if len(stored) > 0 {
 			incident.Since = slices.MinFunc(stored, time.Time.Compare)

@@ -126,7 +126,7 @@ func (m Message) emailBody() string {
 	if m.Link != "" {
 		paragraphs = append(paragraphs, "Status page: "+m.Link)
 	}
-	paragraphs = append(paragraphs, "Sent by oracle-financials-agent. It watches the Oracle Fusion users whose\n"+
-		"credentials are kept in Vault, the store from which applications read them.")
+	paragraphs = append(paragraphs, "Sent by oracle-financials-agent, which reports on the Oracle Fusion users\n"+
+		"that your organization manages or watches with Vault.")
 	return strings.Join(paragraphs, "\n\n") + "\n"
 }

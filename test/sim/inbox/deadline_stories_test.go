@@ -249,7 +249,7 @@ func (m *migration) follow(n int, text, action string) {
 		}
 	case says("status NAME shows the next step"):
 		m.followStatus(n)
-	case slow && says("release the account") && m.works(n):
+	case slow && says("release the hold") && m.works(n):
 		m.Put("reconcile/"+nameOf(n), fields{"action": "release"})
 	case slow, action == "":
 	case says("Let applications read") && says("shows the next step"):

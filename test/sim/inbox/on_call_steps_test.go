@@ -46,7 +46,7 @@ func (t task) after(status fields) task {
 var (
 	namesStandby = regexp.MustCompile(`standby account (API_\w+)`)
 	asksUnlock   = regexp.MustCompile(`(?i)(unlock|activate) (the user|the account|it |or |API_)`)
-	namesTime    = regexp.MustCompile(`(?:wait until|It tries at) (\d\S+Z)`)
+	namesTime    = regexp.MustCompile(`(?:wait until|The engine tries at) (\d\S+Z)`)
 	namesField   = regexp.MustCompile(`repeat the write with (\w+)=(\w+)`)
 )
 
@@ -89,7 +89,7 @@ func (s *shift) follow(t task) {
 	case got.failure != "":
 		s.waiting[t.app.name] = t.app.stopped
 		s.followError(t, got.failure)
-		if strings.HasPrefix(command.Path, "rotate/") && strings.Contains(got.failure, "to see the directory") {
+		if strings.HasPrefix(command.Path, "rotate/") && strings.Contains(got.failure, "To see the directory") {
 			s.paste(t, command) // the directory was only in the way
 		}
 	case got.data["no_result"] == true && strings.Contains(got.warnings, "count_reset=true"):
@@ -179,7 +179,7 @@ func (s *shift) chooseCommand(t task) string {
 	switch page := s.lookUp(t.user); {
 	case triesAgain, page.locked, page.disabled:
 		return t.action
-	case t.says("repair the directory"):
+	case t.says("too, fix the directory"):
 		s.follow(s.taskFor("directories/d", "", "", "").after(s.firm.Read("directories/d")))
 	case s.knowsPassword(t.user):
 		return "vault write oracle-financials/reconcile/" + t.app.name + " action=adopt password=-"

@@ -116,7 +116,7 @@ func (s *shift) attend(m receiver.Message) {
 	switch command, _ := mounttest.ParseCommand(commandOf(m)); {
 	case command.Path == "release":
 		s.releasePod(m, command, hadOutage)
-	case strings.Contains(m.Text, "release it again") && hadOutage:
+	case strings.Contains(m.Text, "release the pod again") && hadOutage:
 		s.releasePod(m, s.lastPodRelease(), hadOutage)
 	case strings.Contains(m.Text, "status NAME"):
 		s.followStatuses(m.GroupMembers)

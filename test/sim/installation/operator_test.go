@@ -201,7 +201,7 @@ func commandsInWords(name, message string) (all []mounttest.Command) {
 	add(`certificate \S+ is (imported|among the trusted)`, mount.Read("signers/fin/certificate"))
 	if name != "" {
 		add("request a rotation", mount.Write("rotate/"+name))
-		add("release the account", mount.Write("reconcile/"+name, "action=release"))
+		add("accepts passwords again, release the hold", mount.Write("reconcile/"+name, "action=release"))
 		add("retire the password", mount.Write("retire/"+name))
 	}
 	if strings.Contains(message, "If other passwords still work, follow the runbook") {
@@ -402,7 +402,7 @@ func (w *world) secretFor(name, message string, c mounttest.Command) string {
 }
 
 var (
-	asksForNewPassword = regexp.MustCompile(`[Ss]et a new password|Change it with`)
+	asksForNewPassword = regexp.MustCompile(`[Ss]et a new password|guides you through replacing the password`)
 	updatesCopies      = regexp.MustCompile(`keep a copy|any copies`)
 )
 

@@ -127,7 +127,7 @@ func (w *world) step(name string, action func(*rapid.T)) func(*rapid.T) {
 	}
 }
 
-var refusedPassword = regexp.MustCompile(`Oracle rejected this password before, so it is held until (\S+):`)
+var refusedPassword = regexp.MustCompile(`Oracle rejected this password before, so the engine does not try it again until (\S+)\. `)
 
 // checkRefusalExpires checks that the engine remembers a refused password only for a limited time (promise 7), because Oracle
 // also refuses the right password after a lock.
