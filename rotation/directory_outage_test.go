@@ -49,7 +49,7 @@ func TestLastAnswerOfUnreachableDirectoryBlocksNoLogin(t *testing.T) {
 				wantStatus(f.Mount, fmt.Sprint("after ", wait), fields{"state": "ok", "held": false, "directory_view": view})
 			}
 
-			if message := fmt.Sprint(f.Read("status/gl")["message"]); !strings.Contains(message, "did not respond") {
+			if message := fmt.Sprint(f.Read("status/gl")["message"]); !strings.Contains(message, "unavailable at the last check") {
 				t.Errorf("the message does not mention the directory: %s", message)
 			}
 		})

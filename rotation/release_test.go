@@ -40,7 +40,7 @@ func TestReleaseOfPodSaysIfItSentNoLogin(t *testing.T) {
 		nextWindow := mounttest.FormatTime(time.Now().Add(time.Hour))
 		release("no login was accepted for gl", 1)
 		release("no login was accepted for gl", 1)
-		release("no login was sent for gl: operator_login_budget is used up: try again after "+nextWindow, 0)
+		release("no login was sent for gl: operators have used up their failed logins (operator_login_budget), so try again after "+nextWindow, 0)
 	})
 }
 

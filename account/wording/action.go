@@ -145,7 +145,7 @@ func (t commandTarget) patch(fields ...string) action {
 }
 
 func (t messageInput) checkCommand() action {
-	return action{kind: checkAction, command: t.Mount.Write("check/" + t.Integration.Name), purpose: "The command runs a new check."}
+	return action{kind: checkAction, command: t.Mount.Write("check/" + t.Integration.Name), purpose: "To check the integration again, run the command."}
 }
 
 // progressCommand returns the action that shows how a repair stands while the guard allows no login. A check can then only query a directory.

@@ -46,8 +46,7 @@ func (t messageInput) withManualPasswordRepair(d diagnosis, steps string, a acti
 	switch {
 	case a.kind == storeUnverifiedAction:
 		// The write sends no login that would show when Oracle accepts the password, so the step itself tells the person to wait.
-		d = d.do(Paragraph(step, t.startApplicationsStep()), a).withFollowUpStep("Before you start them, update the applications that keep a copy of " +
-			"the password.")
+		d = d.do(Paragraph(step, t.startApplicationsStep()), a).withFollowUpStep("Before that, update any copies of the password.")
 	case t.domainShowsNoCause() && !t.ReleaseNeedsCountReset(t.now): // the steps have no unlock
 		d = d.do(step, a).withFollowUpStep("Start the applications only after the engine has logged in.")
 	default:

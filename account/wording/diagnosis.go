@@ -120,7 +120,7 @@ func (d diagnosis) note(notes ...string) diagnosis {
 // withAdminRequiredNotice returns d with a step that names the administrator, if an operator may not run the action.
 func (d diagnosis) withAdminRequiredNotice(mount shell.Mount) diagnosis {
 	if mount.NeedsAdministrator(d.action.command) && d.step != "" && d.action.kind != enableSignerAction {
-		d.step += " Only a Vault administrator can run the command."
+		d.step += " The command needs a Vault administrator."
 	}
 	return d
 }

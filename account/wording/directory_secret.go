@@ -29,7 +29,7 @@ func directoryExpiring(mount shell.Mount, name string, expiry, now time.Time) di
 	if !now.Before(expiry) {
 		verb = "probably expired"
 	}
-	return because(fmt.Sprintf("The directory %s logs in to Oracle to rotate passwords, and its own password %s on %s.", name, verb, clock.Stamp(expiry))).
+	return because(fmt.Sprintf("The engine rotates passwords through the directory %s, whose own password %s on %s.", name, verb, clock.Stamp(expiry))).
 		withEffect(notAffectedYetEffect).
 		do("Run the command to rotate the directory's password, or give the directory a policy with a rotation schedule.", rotateDirectoryAction(mount, name))
 }

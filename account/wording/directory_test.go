@@ -86,23 +86,23 @@ func TestDirectoryStatusOf(t *testing.T) {
 		"answers": {fusion, of(account.DirectoryOK), lockout.Ledger{}, byDefault, account.DirectoryOK, "The directory works."},
 		"refused, and held": {
 			fusion, of(account.DirectoryRejected), accounttest.Spent(accounttest.EngineRefused), byDefault, account.DirectoryHeld,
-			"before 2026-03-03T06:00:00Z",
+			"until 2026-03-03T06:00:00Z",
 		},
 		"held for a person": {
 			fusion, of(account.DirectoryRejected), accounttest.Spent(accounttest.EngineRefused), noSecondTry,
-			account.DirectoryHeld, "by itself",
+			account.DirectoryHeld, "has stopped logging in.",
 		},
 		"held, and never asked": {
 			fusion,
 			account.DirectoryHealth{},
 			accounttest.Spent(accounttest.EngineUnanswered, accounttest.EngineUnanswered, accounttest.EngineUnanswered), byDefault,
-			account.DirectoryHeld, "by itself",
+			account.DirectoryHeld, "has stopped logging in.",
 		},
 		"refused, and not held": {
 			fusion, of(account.DirectoryRejected),
 			lockout.Ledger{},
 			byDefault, account.DirectoryRejected,
-			"Oracle rejected the login of ADMIN (HTTP 401)",
+			"Oracle rejected the login of the directory's user ADMIN (HTTP 401)",
 		},
 		"forbidden by Fusion": {
 			fusion, of(account.DirectoryForbidden),

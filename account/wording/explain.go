@@ -251,7 +251,7 @@ func (t messageInput) unexplainedRefusal() diagnosis {
 		return t.withUnexplainedRefusalRepair(d).note(t.tryKnownPasswordsNote(false))
 	}
 
-	d.causes = append(d.causes, "The account may be locked or disabled, or its password may have been changed or have expired.")
+	d.causes = append(d.causes, "The account may be locked or disabled, or its password may have changed or expired.")
 	return t.withUnexplainedRefusalRepair(d).note(t.tryKnownPasswordsNote(false), otherRefusalCausesNote)
 }
 
@@ -310,7 +310,7 @@ func (t messageInput) waitAfterUnlockStep() string {
 
 // retryAfterUnlockText returns a sentence that says when the next login after an unlock takes place: at until, when the unlock delay ends.
 func (t messageInput) retryAfterUnlockText(until time.Time) string {
-	when := "The engine tries at " + clock.Stamp(until)
+	when := "The engine's next login is on " + clock.Stamp(until)
 	if until.Before(t.Integration.PausedUntil) {
 		when = "Checks are paused, so run the command to check the account at " + clock.Stamp(until)
 	}

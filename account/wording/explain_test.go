@@ -112,11 +112,11 @@ func TestMessagesNameNextStep(t *testing.T) {
 		"refused": {
 			[]accounttest.Change{accounttest.WithRefusals(1)},
 			[]string{"may be locked or disabled", "a second factor (MFA)", "<" + changePassword + ">", "action=release`"},
-			"points to",
+			"The likely cause",
 		},
 		"refused, and not counted": {
 			[]accounttest.Change{accounttest.WithRefusals(1), accounttest.WithView(accounttest.Counted(0))},
-			[]string{"the directory counted no failed login, which points to an outage, location-based access"},
+			[]string{"the directory counted no failed login. The likely cause is an outage, location-based access"},
 			"",
 		},
 		"wrong password": {
@@ -131,7 +131,7 @@ func TestMessagesNameNextStep(t *testing.T) {
 		},
 		"refused past its age": {
 			[]accounttest.Change{accounttest.WithRefusals(2), aged},
-			[]string{"by its age the password expired", "`vault write erp/reconcile/gl action=release`"},
+			[]string{"whose password probably expired", "`vault write erp/reconcile/gl action=release`"},
 			"",
 		},
 		"the standby, past its age": {
@@ -146,18 +146,18 @@ func TestMessagesNameNextStep(t *testing.T) {
 			[]accounttest.Change{accounttest.WithForeign(1), accounttest.WithView(accounttest.Counted(1))},
 			[]string{
 				"rejected 1 login of API_GL that the engine did not send",
-				"Find the application",
+				"Find and fix the application",
 			},
 			"left before",
 		},
 		"one more would lock": {
 			[]accounttest.Change{accounttest.WithForeign(4), accounttest.WithView(accounttest.Counted(4))},
-			[]string{"The engine sends no login", "remove it from the integration"},
+			[]string{"The engine has stopped logging in", "remove it from the integration"},
 			"Oracle rejected",
 		},
 		"one more, by a lost login": {
 			[]accounttest.Change{accounttest.WithView(accounttest.Counted(3)), accounttest.UnderWay(accounttest.Shortly - time.Minute)},
-			[]string{"The engine sends no login", "sign in once with the right password"},
+			[]string{"The engine has stopped logging in", "sign in once with the right password"},
 			"Oracle rejected",
 		},
 		"many of somebody else's": {[]accounttest.Change{accounttest.WithForeign(3)}, []string{"rejected 3 logins"}, "One more failed login"},
@@ -167,9 +167,9 @@ func TestMessagesNameNextStep(t *testing.T) {
 				accounttest.WithView(accounttest.Uncounted(oracle.Yes)),
 			},
 			[]string{"action=release"},
-			"It tries at",
+			"next login is on",
 		},
-		"never verified": {[]accounttest.Change{never}, []string{"The next scheduled check", "<vault write -f erp/check/gl>"}, ""},
+		"never verified": {[]accounttest.Change{never}, []string{"the next scheduled check", "<vault write -f erp/check/gl>"}, ""},
 		"never verified, held": {
 			[]accounttest.Change{accounttest.WithRefusals(1), never, accounttest.WithDirectory, refusalsOfOtherPassword},
 			[]string{"The engine logs in after 2026-03-03T07:00:00Z", "<vault write erp/reconcile/gl action=release>"},
@@ -256,7 +256,7 @@ func TestDenialText(t *testing.T) {
 	until := accounttest.Start.Add(time.Hour)
 	for denial, says := range map[lockout.Denial]string{
 		lockout.DenyInFlight:           "until 2026-03-02T07:00:00Z",
-		lockout.DenyHeld:               "a release or another password",
+		lockout.DenyHeld:               "release the hold or store another password",
 		lockout.DenyHeldForPerson:      "`vault write MOUNT/reconcile/gl action=release`",
 		lockout.DenyOperatorBudget:     "try again after 2026-03-02T07:00:00Z",
 		lockout.DenyUnansweredTooOften: "action=release",
@@ -322,7 +322,7 @@ func TestRotationMessages(t *testing.T) {
 			[]accounttest.Change{unresolved},
 			[]string{
 				"password of API_GL is valid after a rotation",
-				"Neither the new password nor the one before works",
+				"Neither the new password nor the previous password works",
 				"erp/reconcile/gl action=use_pending`", "use_current", "action=adopt password=-)>",
 			},
 			"use_previous",
@@ -385,27 +385,27 @@ func TestRotationMessages(t *testing.T) {
 		},
 		"the standby has a problem": {
 			[]accounttest.Change{accounttest.BesideStandby(refused)},
-			[]string{"The standby account API_GL_2 stops", "account=standby action=adopt password=-)>"},
+			[]string{"cannot switch to the standby account API_GL_2", "account=standby action=adopt password=-)>"},
 			"",
 		},
 		"stopped": {
 			stoppedBy(account.DirectoryUnanswered, ""),
 			[]string{
 				"The engine stopped rotating after 10 failures in a row",
-				"the directory idm did not respond. Solve that", "<vault write -f erp/rotate/gl>",
+				"the directory idm was unavailable. When the cause is fixed", "<vault write -f erp/rotate/gl>",
 			},
 			"",
 		},
 		"stopped, with Oracle's words": {
 			stoppedBy(account.PolicyRefused, "HTTP 400: too short."),
 			[]string{
-				"adjust password_policy or password_length in the policy (HTTP 400: too short). Solve that",
+				"(HTTP 400: too short). Adjust password_policy or password_length in the policy. When the cause is fixed",
 			},
 			"..",
 		},
 		"failed, and the standby is locked": {
 			append(stoppedBy(account.PolicyRefused, "too young"), missedItsWindow, standbyLocked),
-			[]string{"still work. The scheduled rotation failed, because the password is younger", "it is locked: unlock the user first"},
+			[]string{"still work. The scheduled rotation failed, because the password is younger", "it is locked. First unlock the user"},
 			"",
 		},
 		"stopped, without a directory": {
@@ -420,10 +420,10 @@ func TestRotationMessages(t *testing.T) {
 					r.SendDeadline = accounttest.Start.Add(accounttest.Shortly + time.Second)
 				}),
 			},
-			[]string{"wait for its result. <>"},
+			[]string{"wait for the rotation's result. <>"},
 			"MFA",
 		},
-		"refused, and nothing else is kept": {[]accounttest.Change{refused}, []string{"enter the valid password"}, "use_"},
+		"refused, and nothing else is kept": {[]accounttest.Change{refused}, []string{"asks for the valid password"}, "use_"},
 		"refused, and one is kept": {
 			[]accounttest.Change{refused, kept},
 			[]string{"erp/reconcile/gl action=use_pending`"},
@@ -471,7 +471,7 @@ func TestExpiringPasswordMessages(t *testing.T) {
 				monthly, accounttest.AfterTenFailures,
 				func(s *account.Snapshot) { s.Record.Modules = accounttest.Findings("accessible", "accessible") },
 			},
-			"Solve that, then rotate the password. The scheduled rotation has failed too. <vault write -f erp/rotate/gl>",
+			"When the cause is fixed, run the command to rotate the password. The scheduled rotation has failed too. <vault write -f erp/rotate/gl>",
 		},
 	}
 
@@ -489,8 +489,8 @@ func TestExpiringPasswordMessages(t *testing.T) {
 
 // expectedAdvice holds the next step that each failure's message must name. Other failures only state the cause.
 var expectedAdvice = map[account.RotationFailure]string{
-	account.NoWay: "directory=DIRECTORY", account.NeverLoggedIn: "MOUNT/check/gl", account.LoginsCharged: "solve that first",
-	account.LoginHeldBack: "MOUNT/status/gl", account.TooManyCandidates: "wait until", account.GeneratorFailed: "password_policy",
+	account.NoWay: "directory=DIRECTORY", account.NeverLoggedIn: "MOUNT/check/gl", account.LoginsCharged: "Fix the login first",
+	account.LoginHeldBack: "MOUNT/status/gl", account.TooManyCandidates: "Wait until", account.GeneratorFailed: "password_policy",
 	account.DirectoryUnanswered: "the directory idm", account.DirectoryRefused: "Use REST Service - Identity Integration",
 	account.DirectoryForbids: "allowed_usernames", account.NoSuchUser: "replace_user=true", account.PolicyRefused: "password_length",
 	account.OutcomeUnknown: "MOUNT/status/gl", account.SharedAccount: "its own user",

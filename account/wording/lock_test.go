@@ -34,7 +34,7 @@ func TestVerdictChangesWhenLockExpires(t *testing.T) {
 	}
 
 	v = wording.Explain(s, end)
-	if v.Reason != account.ReasonUnlockedWaiting || !strings.Contains(v.Message, "tries at 2026-03-02T09:00:00Z") {
+	if v.Reason != account.ReasonUnlockedWaiting || !strings.Contains(v.Message, "next login is on 2026-03-02T09:00:00Z") {
 		t.Errorf("at the end: %+v", v)
 	}
 }

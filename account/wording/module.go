@@ -27,7 +27,7 @@ func moduleNamesWithResult(findings []oracle.Finding, result oracle.ModuleResult
 func moduleName(m oracle.Module) string { return string(m) + " (" + m.Title() + ")" }
 
 // privilegeAdvice is the repair for a module that answers 403.
-const privilegeAdvice = "grant the privilege in Fusion. Alternatively, set the integration's probes to a resource that the user may read, or deselect " +
+const privilegeAdvice = "grant the privilege in Fusion. Alternatively, set the integration's probes field to a resource that the user may read, or deselect " +
 	"the module"
 
 // ForbiddenModulesText lists the modules that answer 403, each with its resource and privilege.
@@ -35,10 +35,19 @@ func ForbiddenModulesText(findings []oracle.Finding) string {
 	var missing []string
 	for _, f := range findings {
 		if f.Result == oracle.NoPrivilege {
-			missing = append(missing, moduleName(f.Module)+", where the engine reads "+account.ResourceText(f.Probe))
+			missing = append(missing, moduleName(f.Module)+forbiddenResourceClause(f.Probe))
 		}
 	}
 	return strings.Join(missing, "; ")
+}
+
+// forbiddenResourceClause returns the words after a module's name that name its resource, and the privilege for it if that is known.
+func forbiddenResourceClause(probe string) string {
+	name := oracle.ResourceName(probe)
+	if privilege := oracle.Privilege(name); privilege != "" {
+		return ", whose resource " + name + " needs " + privilege
+	}
+	return ", at the resource " + name
 }
 
 // MissingPrivilegesAdvice lists the modules that answer 403, followed by Oracle's words and the repair. It returns "" if there are none.
@@ -95,7 +104,7 @@ func NotFoundModulesText(findings []oracle.Finding) string {
 
 func (t messageInput) moduleMissing() diagnosis {
 	return because("This pod has no REST resource for "+NotFoundModulesText(t.record.Modules)+".").
-		do("Deselect the module, or set the integration's probes to a resource that the pod has.", action{})
+		do("Deselect the module, or set the integration's probes field to a resource that the pod has.", action{})
 }
 
 func (t messageInput) moduleError() diagnosis {

@@ -157,7 +157,7 @@ func (t messageInput) withDirectoryProblemNote(d diagnosis) diagnosis {
 	case t.record.DirectoryAnswerMissing && t.Integration.DirectoryState == account.DirectoryForbidden:
 		d = d.note(fmt.Sprintf("The directory %s lacks the rights to look users up.", directory))
 	case t.record.DirectoryAnswerMissing:
-		d = d.note(fmt.Sprintf("The directory %s was also unavailable at the last check.", directory))
+		d = d.note(fmt.Sprintf("The directory %s was unavailable at the last check.", directory))
 	case fresh && status.Found == oracle.No && t.record.LastLoginResult == account.LoginAccepted:
 		return d.note(fmt.Sprintf("The directory %s does not know this user. Set the integration's directory to one that knows the user.", directory))
 	default:

@@ -113,8 +113,8 @@ func TestMessageNamesTheProblemThatGaveWay(t *testing.T) {
 	expired := func(s *account.Snapshot) { s.Integration.PasswordSetAt = accounttest.Start.Add(-90 * account.Day) }
 	notAllowed := func(s *account.Snapshot) { s.HostAllowed = false }
 	checkMessages(t, map[string]messageCase{
-		"an expiry and a module":     {[]accounttest.Change{expired, missing}, []string{"API_GL expired on", "AP (Payables)"}, ""},
-		"an expiry and the host":     {[]accounttest.Change{expired, notAllowed}, []string{"API_GL expired on", "allowed_hosts"}, ""},
+		"an expiry and a module":     {[]accounttest.Change{expired, missing}, []string{"API_GL probably expired on", "AP (Payables)"}, ""},
+		"an expiry and the host":     {[]accounttest.Change{expired, notAllowed}, []string{"API_GL probably expired on", "allowed_hosts"}, ""},
 		"failed logins and a module": {[]accounttest.Change{accounttest.WithForeign(1), missing}, []string{"did not send", "AP (Payables)"}, ""},
 	})
 }

@@ -76,7 +76,7 @@ func TestActionForBadPassword(t *testing.T) {
 			if want != rotate && !strings.Contains(strings.Join(v.Warnings, " "), " fail, run `vault write -f "+rotate) {
 				t.Errorf("%s, %s: no warning offers the rotation: %s", problem, name, adviceText(t, v))
 			}
-			if want == rotate && setup.column == pairWithCopies && !strings.Contains(v.Message, "applications with a copy use API_GL.") {
+			if want == rotate && setup.column == pairWithCopies && !strings.Contains(v.Message, "applications with their own copy of a password use API_GL.") {
 				t.Errorf("%s, %s: the message names no user for the copies: %s", problem, name, v.Message)
 			}
 		}
@@ -87,7 +87,7 @@ func TestActionIsNoReleaseThatCouldLock(t *testing.T) {
 	t.Parallel()
 	s := snapshotWith(changes{withSetter, accounttest.RotatesMonthly, accounttest.WithRefusals(1), func(s *account.Snapshot) { s.Ledger.ReaderFailures = 3 }})
 	v := wording.Explain(s, accounttest.Start.Add(accounttest.Shortly))
-	if v.RepairCommand != changePassword || !strings.Contains(adviceText(t, v), "the repair is a rotation") {
+	if v.RepairCommand != changePassword || !strings.Contains(adviceText(t, v), "you need a rotation") {
 		t.Errorf("got %s", adviceText(t, v))
 	}
 }

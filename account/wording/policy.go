@@ -48,7 +48,7 @@ func FreezeWarning(mount shell.Mount, policy string) string {
 }
 
 // FreezeCause is the sentence with which a reminder of an expiry names a freeze.
-const FreezeCause = "Scheduled rotations are turned off by the policy's disable_automated_rotation."
+const FreezeCause = "The policy has turned off scheduled rotations (disable_automated_rotation)."
 
 // rareRotationsWarning returns a warning if a password expires between two scheduled rotations, or "".
 func rareRotationsWarning(s account.Snapshot, now time.Time) string {

@@ -101,7 +101,7 @@ func (t messageInput) scheduledRotationFailed() diagnosis {
 	}
 
 	d := because("The scheduled rotation failed, because " + RotationErrorText(t.Integration) + ".")
-	return t.withRotationRepair(d, rotateAfterFixStep).withFollowUpStep("The engine tries again by itself on " + clock.Stamp(next) + ".")
+	return t.withRotationRepair(d, rotateAfterFixStep).withFollowUpStep("The next scheduled attempt is on " + clock.Stamp(next) + ".")
 }
 
 // standbyExpiryText returns a sentence about the expiry of the standby's password, if that is near and an application may still use a copy

@@ -25,7 +25,7 @@ func SignerAdvice(mount shell.Mount, name string, s account.Signer, now time.Tim
 }
 
 func (s signerInput) checkCommand() action {
-	return action{kind: otherAction, command: s.mount.Write("signers/" + s.name + "/check"), purpose: "The command tests the signer again."}
+	return action{kind: otherAction, command: s.mount.Write("signers/" + s.name + "/check"), purpose: "To test the signer again, run the command."}
 }
 
 // certificateCommand returns the command that shows the certificate, and the steps to import it.

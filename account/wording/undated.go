@@ -10,7 +10,7 @@ import (
 
 // NoGuessAdvice follows the request for a password's date. A date that is too late hides the expiry, and one that is too early makes a
 // working password critical.
-const NoGuessAdvice = "If nobody knows the date, do not guess, but replace the password."
+const NoGuessAdvice = "Do not guess the date. If nobody knows it, replace the password instead."
 
 const dateField = "password_set_time=YYYY-MM-DD"
 

@@ -216,7 +216,7 @@ func unreachableText(reason account.Reason, detail string) (cause, next string) 
 		}
 	case account.ReasonTimeout:
 		cause = timeoutCause
-		next = "check whether the pod is in maintenance. If only one resource is slow, set the integration's probes to a faster resource, or raise " +
+		next = "check whether the pod is in maintenance. If only one resource is slow, set the integration's probes field to a faster resource, or raise " +
 			"timeout (all modules together get at most 36 seconds)"
 	case account.ReasonThrottled:
 		cause = "returns 429 (too many requests)"

@@ -146,7 +146,7 @@ func (t messageInput) watchedExpiring(expiry time.Time, onlyMaxAge bool) diagnos
 	if onlyMaxAge {
 		return d.withEffect(watchedNoEffect)
 	}
-	return d.withEffect("Applications lose access if the password expires.")
+	return d.withEffect("Applications may soon lose access.")
 }
 
 // inconclusiveWatchText says why a check that began at the given time has not seen a watched user, or returns "".

@@ -283,9 +283,9 @@ func TestExpiringDirectoryHidesNoExcludedIntegration(t *testing.T) {
 			o := outputsAt(m.T, reportedMount(m), time.Now())
 			return map[string]bool{
 				"mail":   slices.ContainsFunc(o.messages, func(m receiver.Message) bool { return m.Name == "gl" }),
-				"table":  matches(o.table, `does not query the directory`),
+				"table":  matches(o.table, `password through the directory`),
 				"metric": !matches(o.metrics, `credential_directory_expiring\{.*name="gl"`),
-				"page":   matches(o.index, `does not query the directory`),
+				"page":   matches(o.index, `password through the directory`),
 			}
 		}
 

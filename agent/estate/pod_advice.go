@@ -63,7 +63,7 @@ func oracleMessageText(members []Symptom) (text string) {
 }
 
 // seeStatusAdvice is the last sentence of advice whose command shows the status of only the first of several integrations.
-const seeStatusAdvice = " For each integration, the command status NAME shows the next step."
+const seeStatusAdvice = " Run the status command for each integration, to see its next step."
 
 // stopApplicationsAdvice is the first step when a pod rejects several users, because applications that keep failing to log in lock their
 // users.
@@ -98,15 +98,14 @@ func unansweredLoginAdvice(first Symptom) wording.Advice {
 // podRefusesClientsAdvice returns the advice for a pod that rejects the tokens of several client secrets. Its command is a release even if
 // an earlier release has failed, because clients can be released after any number of refusals.
 func podRefusesClientsAdvice(first Symptom, released bool) wording.Advice {
-	cause := "This pod rejects the tokens of several clients. The pod may have an outage, an environment refresh may have removed the clients' users, " +
-		"or Oracle may no longer accept tokens from client secrets."
+	cause := "This pod rejects the tokens of several clients. The likely cause is an outage, or an environment refresh that removed the clients' users."
 	if released {
 		cause = "This pod still rejects several clients' tokens after another try. For each client, check that Fusion has an active user whose name is " +
 			"the client ID."
 	}
 	return wording.Advice{
 		Message: "Applications cannot log in. " + cause + " When the pod accepts tokens again, run the command, which tests each client once. If " +
-			"Oracle has ended client secrets, switch to a signer (a private key in Vault).",
+			"Oracle no longer accepts tokens from client secrets, switch to a signer (a private key in Vault).",
 		RepairCommand: podReleaseCommand(first),
 	}
 }
@@ -121,15 +120,16 @@ func refusalAdvice(reason account.Reason, first Symptom, released bool) (wording
 		if released {
 			return wording.Advice{
 				Message: "Applications probably cannot log in. Oracle still rejects several users of this pod after another try. Look in Fusion for " +
-					"locks, and for expired or changed passwords. If the whole pod was failing, wait until it works, and then release the pod again, " +
-					"so that the engine retries each login." + seeStatusAdvice,
+					"locks, and for expired or changed passwords. If the whole pod was failing, wait until it works, and then run the pod's release " +
+					"command again, which retries each login." + seeStatusAdvice,
 				RepairCommand: show,
 			}, true
 		}
 		return wording.Advice{
 			Message: "Applications probably cannot log in. Oracle rejects several users of this pod. The likely cause is an outage, a block on Vault's " +
 				"IP address, or an environment refresh." + stopApplicationsAdvice +
-				" Do not change any password yet. When the pod accepts logins again, run the command, which tests each user's login once. If logins still fail, or if " +
+				" Do not change any password yet. When the pod accepts logins again, run the command, which tests each user's login once. If logins " +
+				"still fail, or if " +
 				"the pod was refreshed, follow the runbook.",
 			RepairCommand: release,
 		}, true
@@ -137,8 +137,8 @@ func refusalAdvice(reason account.Reason, first Symptom, released bool) (wording
 		if released {
 			return wording.Advice{
 				Message: "Applications that read tokens cannot log in. This pod still rejects several users' tokens after another try. Check the " +
-					"signer's scope, and look in Fusion for locks. If the whole pod was failing, wait until it works, and then release the pod again, " +
-					"so that the engine retries each login." + seeStatusAdvice,
+					"signer's scope, and look in Fusion for locks. If the whole pod was failing, wait until it works, and then run the pod's release " +
+					"command again, which retries each login." + seeStatusAdvice,
 				RepairCommand: show,
 			}, true
 		}

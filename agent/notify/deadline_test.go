@@ -80,10 +80,10 @@ func TestEndOfDeadlineSaysWhatIsTrue(t *testing.T) {
 			next: func(o *office) { o.seeDeadline(day, 20*day, integration("gl", ok, 1, onlyTokens)) },
 			says: "needs a password any more",
 		},
-		"the date is cleared": {next: func(o *office) { o.see(day, gl) }, outcome: receiver.Closed, says: "was changed"},
+		"the date is cleared": {next: func(o *office) { o.see(day, gl) }, outcome: receiver.Closed, says: "has cleared"},
 		"the date is far":     {next: func(o *office) { o.seeDeadline(day, 200*day, gl) }, outcome: receiver.Closed, says: "was changed"},
 		"the date is past":    {next: func(o *office) { o.seeDeadline(day, -day, gl) }, outcome: receiver.Closed, says: "was changed"},
-		"the date has come":   {next: func(o *office) { o.seeDeadline(20*day, 20*day, gl) }, outcome: receiver.Closed, says: "has come"},
+		"the date has come":   {next: func(o *office) { o.seeDeadline(20*day, 20*day, gl) }, outcome: receiver.Closed, says: "has arrived"},
 		"the date is still near": {
 			next:    func(o *office) { o.seeDeadline(day, 40*day, gl) },
 			outcome: receiver.Closed,

@@ -76,7 +76,7 @@ func TestFailingSignerIsOneIncident(t *testing.T) {
 	}
 
 	refused := findingsOf(withSigner(account.SignerRefused, year, users...), nil, start).AllIncidents()[0]
-	if want := "Do this. Integrations that use it: 3."; refused.Text != want || refused.Name != "signers/fin" || refused.ServerURL != domain {
+	if want := "Do this. Integrations that use this signer: 3."; refused.Text != want || refused.Name != "signers/fin" || refused.ServerURL != domain {
 		t.Errorf("got %+v", refused)
 	}
 }
@@ -120,7 +120,7 @@ func TestSignerIncidentIsSentOnceAndResolved(t *testing.T) {
 	}
 
 	want := []string{
-		"trouble signers/fin: refused: Do this. Integrations that use it: 0.",
+		"trouble signers/fin: refused: Do this. Integrations that use this signer: 0.",
 		"resolved signers/fin: refused: The problem (refused) is over.",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {

@@ -79,7 +79,7 @@ func TestLookFindsIncidents(t *testing.T) {
 		"a sweep that is late": {
 			mount(func(m *estate.Mount) { m.Sweep.LagSeconds, m.SweepStartFault = 901, "Allow it." }), 0, "m: checks are late",
 			account.SeverityWarning,
-			"A problem of applications may go unnoticed, because a check or rotation has been waiting for 15m1s. The agent cannot start a sweep: Allow it.",
+			"Problems with logins may go unnoticed, because a check or rotation has been waiting for 15m1s. The agent cannot start a sweep: Allow it.",
 		},
 		"a late sweep of a mount that is away": {snapshot: mount(func(m *estate.Mount) { m.Sweep.LagSeconds, m.Up = 901, false })},
 	} {

@@ -101,13 +101,13 @@ func TestResolutionDescribesCurrentState(t *testing.T) {
 	}{
 		"ok again": {
 			snapshotOf(integration("gl", locked, 1)), snapshotOf(integration("gl", ok, 2)), day,
-			"Applications can log in. The problem (locked) is over.",
+			"Applications can log in. The problem (locked user) is over.",
 		},
 		"below min_severity": {
 			snapshotOf(integration("gl", locked, 1)), snapshotOf(integration("gl", account.StateUnchecked, 2)), day,
-			"It is not known whether the problem (locked) is over. The state is unchecked.",
+			"It is not known whether the problem (locked user) is over. The state is now unchecked.",
 		},
-		"deleted":                  {snapshotOf(integration("gl", locked, 1)), snapshotOf(), day, "It was deleted"},
+		"deleted":                  {snapshotOf(integration("gl", locked, 1)), snapshotOf(), day, "The entry was deleted"},
 		"its mount is not watched": {snapshotOf(integration("gl", locked, 1)), gone, day, "does not monitor this mount any more"},
 		"a problem in the state ok": {
 			snapshotOf(integration("gl", ok, 1, held)), snapshotOf(integration("gl", ok, 2)), day,
@@ -115,7 +115,7 @@ func TestResolutionDescribesCurrentState(t *testing.T) {
 		},
 		"a group": {
 			snapshotOf(many(12, ok, 1, held)...), snapshotOf(many(12, ok, 2)...), day,
-			"The problem (logins held) is over for all 12.",
+			"The problem (logins held) is over for all 12 integrations.",
 		},
 		"a group of expiries that have passed": {
 			snapshotOf(many(12, ok, 1, soon)...), snapshotOf(many(12, account.StateExpired, 2, soon)...), 7*day + time.Hour,

@@ -191,14 +191,13 @@ func (p *planner) recoveryText(subjects []string, e SentIncident) string {
 
 // allSubjectsText returns words such as "all 20 integrations" for several subjects.
 func allSubjectsText(subjects []string) string {
-	noun := "integrations"
-	if slices.ContainsFunc(subjects, func(key string) bool { return !isIntegration(key) }) {
-		noun = "entries in Vault"
+	switch {
+	case slices.ContainsFunc(subjects, func(key string) bool { return !isIntegration(key) }):
+		return "everything that was affected"
+	case len(subjects) == 2:
+		return "both integrations"
 	}
-	if len(subjects) == 2 {
-		return "both " + noun
-	}
-	return fmt.Sprintf("all %d %s", len(subjects), noun)
+	return fmt.Sprintf("all %d integrations", len(subjects))
 }
 
 // expirySentence returns a sentence about the password that expires first among the subjects of e.

@@ -109,10 +109,10 @@ func TestLesserProblemSaysWhatBecameOfTheWorseOne(t *testing.T) {
 		ends          string
 	}{
 		{many(1, account.StateExpired, 1), many(1, ok, 2, foreign), " The earlier problem (expired) is over."},
-		{many(12, rejected, 1), many(12, limited, 2), " The earlier problem (rejected) is over."},
+		{many(12, rejected, 1), many(12, limited, 2), " The earlier problem (rejected logins) is over."},
 		{
 			many(1, locked, 1), many(1, account.StateUnverified, 2, warnsOf(account.ReasonUnverified)),
-			" It is not known whether the earlier problem (locked) is over.",
+			" It is not known whether the earlier problem (locked user) is over.",
 		},
 		{many(1, limited, 1), many(1, locked, 2), ""},
 	} {

@@ -73,6 +73,7 @@ var plainProblemNames = map[string]string{
 	"rejected":          "rejected logins",
 	"rotation stopped":  "failed rotation",
 	"standby trouble":   "trouble with the standby account",
+	"token trouble":     "failing tokens",
 	"unreachable":       "Oracle was unreachable",
 }
 

@@ -186,7 +186,7 @@ func TestDiscardNextReplacesNextKey(t *testing.T) {
 		if text := strings.Join(answer.Warnings, " "); !strings.Contains(text, leaked) {
 			t.Errorf("it warns %q", text)
 		}
-		if text := mounttest.AdviceOf(answer.Data); !strings.Contains(text, leaked+": remove it") {
+		if text := mounttest.AdviceOf(answer.Data); !strings.Contains(text, leaked+". Remove the certificate") {
 			t.Errorf("it says %q", text)
 		}
 		for _, k := range keysOf(m.Storage) {

@@ -247,7 +247,7 @@ func (m *migration) follow(n int, text, action string) {
 		if _, err := m.Do(logical.PatchOperation, "integrations/"+nameOf(n), fields{"signer": "fin"}); err == nil && !slow {
 			m.readsTokens[n] = m.Read("status/" + nameOf(n))["access"] != "password"
 		}
-	case says("status NAME shows the next step"):
+	case says("status command for each integration"):
 		m.followStatus(n)
 	case slow && says("release the hold") && m.works(n):
 		m.Put("reconcile/"+nameOf(n), fields{"action": "release"})

@@ -46,7 +46,7 @@ func (t task) after(status fields) task {
 var (
 	namesStandby = regexp.MustCompile(`standby account (API_\w+)`)
 	asksUnlock   = regexp.MustCompile(`(?i)(unlock|activate) (the user|the account|it |or |API_)`)
-	namesTime    = regexp.MustCompile(`(?:wait until|The engine tries at) (\d\S+Z)`)
+	namesTime    = regexp.MustCompile(`(?:wait until|next login is on) (\d\S+Z)`)
 	namesField   = regexp.MustCompile(`repeat the write with (\w+)=(\w+)`)
 )
 

@@ -116,9 +116,9 @@ func (s *shift) attend(m receiver.Message) {
 	switch command, _ := mounttest.ParseCommand(commandOf(m)); {
 	case command.Path == "release":
 		s.releasePod(m, command, hadOutage)
-	case strings.Contains(m.Text, "release the pod again") && hadOutage:
+	case strings.Contains(m.Text, "release command again") && hadOutage:
 		s.releasePod(m, s.lastPodRelease(), hadOutage)
-	case strings.Contains(m.Text, "status NAME"):
+	case strings.Contains(m.Text, "status command for each integration"):
 		s.followStatuses(m.GroupMembers)
 	default:
 		for _, member := range m.GroupMembers {
