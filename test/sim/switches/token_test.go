@@ -150,7 +150,7 @@ var tokenSwitches = map[string]switchCase{
 	"DomainErrorForm": {on: oraclesim.Switches{DomainErrorForm: oraclesim.ErrorFormBare}, run: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		addSigner(m, nil)
 		mounttest.Must(m.T, p.Domain.SetApplicationActive(mounttest.Application, false))
-		assertSignerRefused(m, "gives no reason", "both places", "active", "client_id", "scope")
+		assertSignerRefused(m, "gives no reason", "trusted partner certificates", "active", "client_id", "scope")
 	}},
 	"DomainTokensPerMinute": {on: oraclesim.Switches{DomainTokensPerMinute: 3, RetryAfter: "60"}, run: func(m *mounttest.Mount, _ *oraclesim.Pod) {
 		addSigner(m, nil)
