@@ -13,6 +13,10 @@ import (
 
 // RotationErrorText describes why the last rotation failed, or returns "" if it did not fail.
 func RotationErrorText(i account.Integration) string {
+	if i.Rotation.Error == account.DirectoryForbids && i.Rotation.Detail != "" { // the detail names the list, and the fix
+		return strings.TrimRight(i.Rotation.Detail, ".")
+	}
+
 	cause, fix, hasFix := strings.Cut(rotationFailureClause(i.Rotation.Error, i), ". ")
 	if hasFix { // Oracle's response belongs to the cause
 		return WithDetail(cause, i.Rotation.Detail) + ". " + fix

@@ -15,8 +15,8 @@ import (
 )
 
 // needsLogin matches what is true only of a stored login: that it works, that Oracle rejects it, and the repairs that Vault offers for it.
-var needsLogin = regexp.MustCompile(`(?i)can log in|(still|login|last login) work|their passwords cannot be rotated|accepted login|rejects the login|stored password|` +
-	`no problems\.|change-password|release|rotate[ /]|not rotating|auto_rotate|retire|a signer,|a signer \(|the signer|last read|REST API`)
+var needsLogin = regexp.MustCompile(`(?i)can log in|(still|login|last login) work|their passwords cannot be rotated|accepted login|rejects the login|` +
+	`stored password|no problems\.|change-password|release|rotate[ /]|not rotating|auto_rotate|retire|a signer,|a signer \(|the signer|last read|REST API`)
 
 // reportOf returns the mount m as the agent reads it from the engine.
 func reportOf(m *mounttest.Mount) estate.Mount {
