@@ -83,7 +83,7 @@ func TestErrorsNameTheMistake(t *testing.T) {
 
 	mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: "status", Status: 400, Body: oraclesim.BodyADF, Path: "/fscmRestApi", AfterLogin: true}))
 	text := m.Refused(400, logical.PatchOperation, "integrations/files", map[string]any{"probes": "GL=latest/ledgerBalances?limit=1"})
-	if !strings.Contains(text, "correct probes") {
+	if !strings.Contains(text, "Correct probes") {
 		t.Errorf("after a 400: %s", text)
 	}
 }

@@ -174,7 +174,7 @@ func TestWatchedUserIsUncheckedWhileDomainIsSilent(t *testing.T) {
 		m.Put("policies/default", map[string]any{"check_period": "1d"})
 		mounttest.Must(t, m.Sim.Pod().Inject(domainOutage))
 		mounttest.AssertFields(t, "a check in the outage", m.Check(), map[string]any{"state": "unchecked", "no_result": true})
-		if message := fmt.Sprint(m.Read("directories/domain")["message"]); !strings.HasPrefix(message, "Watched users cannot be seen") {
+		if message := fmt.Sprint(m.Read("directories/domain")["message"]); !strings.HasPrefix(message, "The engine cannot look up the users") {
 			t.Errorf("the directory says %q, want it to begin with the watched users", message)
 		}
 

@@ -16,7 +16,7 @@ import (
 const (
 	setAndStore = "set a new password in Fusion, and store it in Vault"
 	// enterValid is the step for action=adopt. An empty password gets an error that explains how to release the account instead.
-	enterValid = "run the command, which asks for the valid password (enter nothing if it is unknown)"
+	enterValid = "run the command to try again. It asks for the valid password (enter nothing if that is unknown)"
 	// resetCountClause says how to reset Oracle's count of failed logins. It begins with a lock, because only a locked user can be
 	// unlocked.
 	resetCountClause = "lock and unlock the account or sign in once with the right password"
@@ -230,6 +230,7 @@ func (t messageInput) changePasswordUnfinished() bool {
 func (t messageInput) disabledInVault() diagnosis {
 	const cause = "The integration is disabled in Vault"
 	const storeFirst = cause + ". Store any changed password before you enable the integration."
+	const storesBeforeEnabling = "The command will store any changed password before it enables the integration."
 	enable := t.target().patch("disabled=false")
 	change := unclassifiedAction(t.Mount.ChangePassword(t.Integration.Name))
 
@@ -237,10 +238,11 @@ func (t messageInput) disabledInVault() diagnosis {
 	case t.Integration.NoPassword:
 		return because(cause+".").do("When applications may have access again, run the command to enable the integration.", enable)
 	case t.changePasswordUnfinished() && t.now.Before(t.Integration.PausedUntil):
-		return because(storeFirst+" "+t.pauseText()).do("If nobody is still working on the password change, run change-password to finish it.", change)
+		return because(cause+". "+t.pauseText()).
+			do("If nobody is still working on the password change, run change-password to finish it. "+storesBeforeEnabling, change)
 	case t.changePasswordUnfinished():
 		return because("The integration is still disabled in Vault, because somebody began to change its password and did not finish.").
-			do("Run change-password to finish the change. The command will store any changed password before it enables the integration.", change)
+			do("Run change-password to finish the change. "+storesBeforeEnabling, change)
 	}
 
 	t.Integration.Disabled = false

@@ -26,8 +26,8 @@ func (t messageInput) diagnoseClientSecretReason() diagnosis {
 		return t.domainUnreachable()
 	case account.ReasonClientSecretOld:
 		return because(secretDueText("the client secret", t.ClientSecretExpiry())).
-			do("At a quiet time, regenerate the secret in the identity domain, because every copy of the old secret stops working at once. Then store "+
-				"the new secret in Vault with the command, and in each connector.",
+			do("Regenerate the secret in the identity domain. Choose a quiet time, because every copy of the old secret stops working at once. "+
+				"Then store the new secret in Vault with the command, and in each connector.",
 				t.target().storeSecretAction())
 	default:
 		return diagnosis{}

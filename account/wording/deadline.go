@@ -55,7 +55,7 @@ func (t messageInput) passwordLoginsEnded() diagnosis {
 	d := t.withChangedElsewhereRepair(because(cause + t.passwordRefusalCauseClause()).note(t.migrationNote()))
 	if t.assumesPasswordLoginsEnded() {
 		d = t.withMoveToTokensRepair(because(cause + ". Oracle has probably ended password logins on this pod."))
-		d.step += " If other passwords still work, follow the runbook instead."
+		d.step = "If other users' passwords still work, follow the runbook instead of these steps. " + d.step
 		if !triesAgain && !t.passwordUnused {
 			d = t.withReleaseAlternative(d)
 		}

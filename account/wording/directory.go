@@ -116,7 +116,7 @@ func directoryEffect(d account.Directory, state account.DirectoryState) string {
 	case state == account.DirectoryOK || state == account.DirectoryUnchecked:
 		return ""
 	case d.HasWatchedUsers:
-		return "Watched users cannot be seen in Oracle, so the engine would not notice if they were locked. No password can be rotated either."
+		return "The engine cannot look up the users that it watches, so it would not notice a lock. It cannot rotate passwords either."
 	}
 	return "Applications are not affected, but their passwords cannot be rotated."
 }
@@ -174,8 +174,8 @@ func withDirectoryRemovalAdvice(diagnosed diagnosis, d account.Directory, state 
 		if d.HoldsGeneratedPassword {
 			deletion = "delete it with force=true."
 		}
-		diagnosed.passwordLoginsEndedStep = "If Oracle has ended password logins, remove this directory from its integrations, and " + deletion
-		return diagnosed.note("A directory of the type identity_domain needs no password.")
+		diagnosed.passwordLoginsEndedStep = passwordLoginsEndedPrefix + "remove this directory from its integrations, and " + deletion
+		return diagnosed.note("You can replace this directory with an identity domain, which needs no password.")
 	}
 	return diagnosed
 }

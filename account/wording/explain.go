@@ -251,7 +251,7 @@ func (t messageInput) unexplainedRefusal() diagnosis {
 		return t.withUnexplainedRefusalRepair(d).note(t.tryKnownPasswordsNote(false))
 	}
 
-	d.causes = append(d.causes, "The account may be locked or disabled, or its password may have changed or expired.")
+	d.causes = append(d.causes, "The cause may be a locked or disabled account, or a changed or expired password.")
 	return t.withUnexplainedRefusalRepair(d).note(t.tryKnownPasswordsNote(false), otherRefusalCausesNote)
 }
 

@@ -111,7 +111,7 @@ func TestMessagesNameNextStep(t *testing.T) {
 		},
 		"refused": {
 			[]accounttest.Change{accounttest.WithRefusals(1)},
-			[]string{"may be locked or disabled", "a second factor (MFA)", "<" + changePassword + ">", "action=release`"},
+			[]string{"a locked or disabled account", "a second factor (MFA)", "<" + changePassword + ">", "action=release`"},
 			"The likely cause",
 		},
 		"refused, and not counted": {

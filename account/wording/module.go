@@ -27,8 +27,8 @@ func moduleNamesWithResult(findings []oracle.Finding, result oracle.ModuleResult
 func moduleName(m oracle.Module) string { return string(m) + " (" + m.Title() + ")" }
 
 // privilegeAdvice is the repair for a module that answers 403.
-const privilegeAdvice = "grant the privilege in Fusion. Alternatively, set the integration's probes field to a resource that the user may read, or deselect " +
-	"the module"
+const privilegeAdvice = "grant the privilege in Fusion. If applications do not need this resource, name another one in the integration's " +
+	"probes field, or deselect the module"
 
 // ForbiddenModulesText lists the modules that answer 403, each with its resource and privilege.
 func ForbiddenModulesText(findings []oracle.Finding) string {

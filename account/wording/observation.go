@@ -89,7 +89,7 @@ const usernameAdvice = "write username as Fusion spells it, with replace_user=tr
 // misspelt, so the user was deleted or renamed.
 func (t messageInput) noSuchUser() diagnosis {
 	if i := t.Integration; i.Rotation.AnyPasswordEverWorked && t.record.LastLoginResult == account.LoginRefused {
-		d := because(fmt.Sprintf("The directory %s does not know the user %s. The user was probably deleted, but may have been renamed.", i.Directory,
+		d := because(fmt.Sprintf("The directory named %s does not know the user %s. The user was probably deleted, but may have been renamed.", i.Directory,
 			i.Username))
 		return t.withManualPasswordRepair(d, "create the user again in Fusion with its roles, and store its password", t.target().enterPasswordAction()).
 			withStepForChangePassword(repairStep + " The command guides you through the fix. When it tells you to set the password, create the user " +
@@ -97,7 +97,7 @@ func (t messageInput) noSuchUser() diagnosis {
 			note("If the user was renamed, " + usernameAdvice + ".")
 	}
 
-	return because(fmt.Sprintf("The directory %s does not know the user %s.", t.Integration.Directory, t.Integration.Username)).
+	return because(fmt.Sprintf("The directory named %s does not know the user %s.", t.Integration.Directory, t.Integration.Username)).
 		do(sentence(usernameAdvice), action{})
 }
 
@@ -159,7 +159,7 @@ func (t messageInput) withDirectoryProblemNote(d diagnosis) diagnosis {
 	case t.record.DirectoryAnswerMissing:
 		d = d.note(fmt.Sprintf("The directory %s was unavailable at the last check.", directory))
 	case fresh && status.Found == oracle.No && t.record.LastLoginResult == account.LoginAccepted:
-		return d.note(fmt.Sprintf("The directory %s does not know this user. Set the integration's directory to one that knows the user.", directory))
+		return d.note(fmt.Sprintf("The directory named %s does not know this user. Set the integration's directory to one that knows the user.", directory))
 	default:
 		return d
 	}

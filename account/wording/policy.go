@@ -207,6 +207,6 @@ func excludedByDirectoryText(s account.Snapshot) string {
 	if i.Watched {
 		return fmt.Sprintf("The engine cannot watch %s through the directory %s, because %v.", i.Username, i.Directory, i.DirectoryAllowlistErr)
 	}
-	return fmt.Sprintf("The engine cannot look up %[2]s or set this user's password through the directory %[1]s, because %[3]v.",
+	return fmt.Sprintf("The engine cannot look up %[2]s or set this user's password through the directory named %[1]s, because %[3]v.",
 		i.Directory, i.Username, i.DirectoryAllowlistErr)
 }

@@ -26,7 +26,7 @@ func (t messageInput) unreadable() diagnosis {
 		return d.do(countResetStep, target.releaseWithCountReset()).withAdminRequiredNotice(t.Mount)
 	}
 
-	step := "Restore the entry from a backup, or run the command to delete the entry, and then write it again."
+	step := "Restore the entry from a backup. If you have no backup, run the command to delete the entry, and then write it again."
 	switch {
 	case own:
 		step += " If the engine had generated the password, set a new password in Fusion."

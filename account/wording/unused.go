@@ -39,7 +39,8 @@ func (t messageInput) withRetirementAlternative(d diagnosis) diagnosis {
 // withRetirementRepair returns d with the removal of the password in place of every other repair.
 func (t messageInput) withRetirementRepair(d diagnosis) diagnosis {
 	d.notes = nil
-	return d.do("Retire the unused password, unless an application keeps its own copy, or reads the password less than once a month.", t.retireCommand())
+	return d.do("Applications now read only tokens from Vault. Retire the unused password, unless a rarely run job or an application with its "+
+		"own copy still needs it.", t.retireCommand())
 }
 
 // repairInsteadOfRetireNote returns a note that offers the given repair to people who want to keep the password instead of retiring it. It returns

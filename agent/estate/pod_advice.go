@@ -77,12 +77,12 @@ func podReleaseCommand(s Symptom) string {
 // refusalsNearDeadlineMessage returns the message for a pod that rejects several users near or after password_end_date. If releases is true, the
 // message goes with the command that releases the pod's users, and otherwise with the command that shows the first integration's status.
 func refusalsNearDeadlineMessage(releases bool) string {
-	const opening = "Applications probably cannot log in. Oracle rejects several users of this pod. " + wording.DeadlineAdvice
+	const opening = "Applications probably cannot log in. Oracle rejects several users of this pod."
 	if releases {
-		return opening + stopApplicationsAdvice + " Do not change any password yet. If the pod had an outage that is over, run the command to test " +
-			"each login once. After an environment refresh, follow the runbook."
+		return opening + stopApplicationsAdvice + " Do not change any password yet. " + wording.DeadlineAdvice +
+			" If the pod had an outage that is over, run the command to test each login once. After an environment refresh, follow the runbook."
 	}
-	return opening + " Otherwise, look in Fusion for locks and changed passwords." + seeStatusAdvice
+	return opening + " " + wording.DeadlineAdvice + " Otherwise, look in Fusion for locks and changed passwords." + seeStatusAdvice
 }
 
 // unansweredLoginAdvice returns the advice for a pod on which several users wait after logins that got no answer.
@@ -129,8 +129,7 @@ func refusalAdvice(reason account.Reason, first Symptom, released bool) (wording
 			Message: "Applications probably cannot log in. Oracle rejects several users of this pod. The likely cause is an outage, a block on Vault's " +
 				"IP address, or an environment refresh." + stopApplicationsAdvice +
 				" Do not change any password yet. When the pod accepts logins again, run the command, which tests each user's login once. If logins " +
-				"still fail, or if " +
-				"the pod was refreshed, follow the runbook.",
+				"still fail, or if the pod was refreshed, follow the runbook.",
 			RepairCommand: release,
 		}, true
 	case account.ReasonTokenRefused:

@@ -261,11 +261,11 @@ func (p *planner) explainUnprovenRecovery(subjects []string, e SentIncident) (re
 	case pauseMessage != "":
 		return outcome, pauseMessage
 	case len(subjects) > 1:
-		return outcome, "The integrations now have these states: " + p.stateCountsText(subjects) + "."
+		return outcome, "The integrations now have these states: " + p.stateCountsText(subjects) + ". The status of each shows what to do next."
 	case outcome == receiver.Deleted:
 		return outcome, "The entry was deleted from Vault, so the engine no longer checks it."
 	}
-	return outcome, fmt.Sprintf("The state is now %s.", withSpaces(p.findings.StatesByKey[first]))
+	return outcome, fmt.Sprintf("The state is now %s, and the status in Vault shows what to do next.", withSpaces(p.findings.StatesByKey[first]))
 }
 
 // stateCountsText returns a list such as "1 deleted, 2 paused".
@@ -300,6 +300,8 @@ func (p *planner) earlierProblemNote(i Incident) string {
 	switch {
 	case problemName(before.State, before.Reason) == problemName(i.State, i.Reason):
 		return " The problem is less severe than before."
+	case stateProvesRecovery(before.State, i.State) && i.Reason == string(account.ReasonStandbyTrouble):
+		return fmt.Sprintf(" For the user that applications now get, the earlier problem (%s) is over.", problem)
 	case stateProvesRecovery(before.State, i.State):
 		return fmt.Sprintf(" The earlier problem (%s) is over.", problem)
 	}

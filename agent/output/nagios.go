@@ -27,7 +27,7 @@ const (
 	outputBytes   = 8000
 	headlineBytes = 1000
 	perfDataBytes = 5000 // reserved for performance data, so that a long headline cannot crowd it out and leave gaps in graphs
-	lineBytes     = 600  // for each line of the long text
+	lineBytes     = 900  // for each line of the long text, which leaves room for a message of 100 words
 )
 
 // writeNagios writes the summary line, followed by the services and problems, the failed requests, the caller's extra lines, and the notes.

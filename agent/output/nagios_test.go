@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/accounttest"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/output"
 )
@@ -183,6 +184,18 @@ func TestNagiosLongText(t *testing.T) {
 		"og: away / far\n"
 	if long != want {
 		t.Errorf("%s\nwant:\n%s", long, want)
+	}
+}
+
+// A message ends with its steps, so even the longest message must arrive whole.
+func TestNagiosKeepsLongestMessage(t *testing.T) {
+	t.Parallel()
+	e := sampleEstate(t)
+	message := strings.Repeat("Oracle ", accounttest.MaxWords-1) + "end."
+	e.Statuses[2].Message = message
+
+	if text := render(t, e, output.Nagios, output.Style{}); !strings.Contains(text, message) {
+		t.Errorf("got %q, want the whole message", text)
 	}
 }
 

@@ -75,7 +75,7 @@ func (v StatusView) explain(p estate.Problem) []explanationLine {
 		lines = append(lines, explanationLine{text: advice.RepairCommand, command: true})
 	}
 	if !forAll {
-		lines = append(lines, explanationLine{text: "That advice is for " + v.names(p[:1]) + ", and status NAME shows the others."})
+		lines = append(lines, explanationLine{text: "That advice is for " + v.names(p[:1]) + ". For each of the others, run the status command with its name."})
 	}
 
 	if owners := p.Owners(); len(owners) > 0 {
@@ -108,7 +108,8 @@ func (v StatusView) notes() []explanationLine {
 		notes = append(notes, explanationLine{text: "The commands need the namespace " + v.Namespace + "."})
 	}
 	if len(noResult) > 0 {
-		notes = append(notes, explanationLine{text: fmt.Sprintf("The last check had no result for %s, so the state is from before (status NAME shows why): %s.",
+		notes = append(notes, explanationLine{text: fmt.Sprintf(
+			"The last check had no result for %s, so the state comes from an earlier check (status NAME shows why): %s.",
 			countText(len(noResult), "integration"), v.names(noResult))})
 	}
 

@@ -25,7 +25,7 @@ func TestEqualProblemsOfPodAreExplainedOnce(t *testing.T) {
 	add("other-pod", "https://prod.example", "login_refused")
 	add("other-reason", "https://test.example", "no_such_user")
 
-	for format, limit := range map[output.Format]int{output.Text: 4000, output.Nagios: 1000} {
+	for format, limit := range map[output.Format]int{output.Text: 4000, output.Nagios: 1200} {
 		text := render(t, e, format, output.Style{})
 		if n := strings.Count(text, "What to do about"); n != 2 || len(text) > limit {
 			t.Errorf("%s has %d messages in %d bytes:\n%s", format, n, len(text), text)

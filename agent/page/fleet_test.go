@@ -157,7 +157,7 @@ func TestAdviceForAPodQuotesOracle(t *testing.T) {
 
 	problem := byClass(fixtureOf(pagetest.Mount(t, "m", nil, all...)).page(t, "/"), "trouble")[0]
 
-	wantText(t, problem, "m/release", "For u1", "<b>Suspended</b>", "differ")
+	wantText(t, problem, "m/release", "For u1", "<b>Suspended</b>", "other explanations")
 }
 
 func TestRotationIsNotOfferedIfNothingWouldRotate(t *testing.T) {

@@ -125,7 +125,7 @@ func (r *run) sayWhatIsNext() {
 	}
 
 	if folder, err := filepath.Abs(filepath.Dir(r.Program)); err == nil && filepath.Base(r.Program) != r.Program {
-		fmt.Fprintf(r.Out, "The commands in mails need the agent on your PATH: export PATH=%s:\"$PATH\"\n", shell.Quote(folder))
+		fmt.Fprintf(r.Out, "The commands in emails need the agent on your PATH: export PATH=%s:\"$PATH\"\n", shell.Quote(folder))
 	}
 
 	// A configuration that existed probably has its agent or service, and a second one would send every mail twice.

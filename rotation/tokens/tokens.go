@@ -140,7 +140,7 @@ func errDomainTimeout() error {
 	return NoTokenError{Answer: oracle.Answer{
 		Outcome:  oracle.Timeout,
 		Delivery: oracle.Unanswered,
-		Detail:   "the identity domain did not respond in time",
+		Detail:   oracle.TimeoutDetail,
 	}}
 }
 

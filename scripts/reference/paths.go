@@ -52,7 +52,7 @@ var durationHelp = regexp.MustCompile(`\n\nWrite a duration with its unit(.+\n)*
 var guides = map[string]string{
 	"/audit":               "[the audit record](audit.md#events)",
 	"/check/{name}":        "[checks and the lockout guard](concepts.md#checks-and-states)",
-	"/config":              "[the set-up](setup.md#add-users-and-pods)",
+	"/config":              "[the setup guide](setup.md#the-allowed-hosts)",
 	"/directories/{name}":  "[directories](directories.md)",
 	"/integrations/{name}": "[the set-up](setup.md)",
 	"/moves/{name}":        "[moving a pod](runbook/incidents.md#a-pod-has-a-new-address-or-certificate-authority)",

@@ -192,7 +192,7 @@ func (y *watchedYear) awaitLockMail(n int, cause string, limit time.Duration) {
 }
 
 // untrueOfWatchedUsers matches the claim that a login works, and the advice that needs a stored login.
-var untrueOfWatchedUsers = regexp.MustCompile(`(?i)can log in|still work|login works|do not notice|change-password|release|rotate |retire|signer`)
+var untrueOfWatchedUsers = regexp.MustCompile(`(?i)can log in|still work|login works|not affected|change-password|release|rotate the|retire|signer`)
 
 // Send implements receiver.Receiver.
 func (y *watchedYear) Send(ctx context.Context, m receiver.Message) error {
@@ -213,7 +213,7 @@ func (y *watchedYear) isTrue(m receiver.Message) bool {
 	case strings.HasPrefix(m.Title, "directories/domain") && m.Kind == receiver.Resolved:
 		return !y.domainDown
 	case strings.HasPrefix(m.Title, "directories/domain"):
-		return y.domainDown && strings.Contains(m.Text, "Watched users cannot be seen")
+		return y.domainDown && strings.Contains(m.Text, "cannot look up the users that it watches")
 	}
 
 	// The end of a shared reminder names no members, so the mail that opened it has to.

@@ -204,7 +204,7 @@ func commandsInWords(name, message string) (all []mounttest.Command) {
 		add("accepts passwords again, release the hold", mount.Write("reconcile/"+name, "action=release"))
 		add("retire the password", mount.Write("retire/"+name))
 	}
-	if strings.Contains(message, "If other passwords still work, follow the runbook") {
+	if strings.Contains(message, "If other users' passwords still work, follow the runbook") {
 		all = append(all, changeCommand(name))
 	}
 	return all
