@@ -201,7 +201,7 @@ var adviceRules = map[string]func(advised) bool{
 	},
 
 	"only an unused password is retired at once, after 35 days and while tokens work": func(a advised) bool {
-		afterMove := a.PasswordLoginsEnded() && strings.Contains(a.Message, "Let applications read")
+		afterMove := a.PasswordLoginsEnded() && strings.Contains(a.Message, "applications read tokens from")
 		return !a.retires() || a.mayRetire() || afterMove
 	},
 	"such a password is retired, with a warning of copies": func(a advised) bool {

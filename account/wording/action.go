@@ -157,7 +157,7 @@ func (t messageInput) progressCommand() action {
 }
 
 func (t messageInput) statusCommand() action {
-	return unclassifiedAction(t.Mount.Read("status/" + t.Integration.Name))
+	return action{kind: otherAction, command: t.Mount.Read("status/" + t.Integration.Name), purpose: "The command shows the current status."}
 }
 
 const rotatePurpose = "The command starts the rotation."

@@ -209,7 +209,7 @@ func (t messageInput) withoutFutileLogin(d diagnosis) diagnosis {
 	}
 	if until, waiting := t.Ledger.ActiveUnlockDelayEnd(t.Policy.Limits, t.now); waiting {
 		return t.withStepsWhileAppsStopped(d,
-			t.unlockClauseIfReleaseFailed()+"wait until "+clock.Stamp(until)+", and run the command, which shows the next step", t.progressCommand())
+			t.unlockClauseIfReleaseFailed()+"and wait until "+clock.Stamp(until)+". Then run the command, which shows the next step", t.progressCommand())
 	}
 	return d
 }

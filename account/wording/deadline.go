@@ -17,7 +17,7 @@ const DeadlineAdvice = passwordLoginsEndedPrefix + "switch to tokens from a sign
 // SignerDeadlineAdvice is the advice for a user with a signer whose password Oracle may reject because it has ended password logins.
 const SignerDeadlineAdvice = passwordLoginsEndedPrefix + "use tokens and retire the password (remove it from Vault)."
 
-const passwordLoginsEndedPrefix = "Oracle may have ended password logins. If so, "
+const passwordLoginsEndedPrefix = "Oracle may have ended password logins. If Oracle confirms this, "
 
 // withPasswordLoginsEndAdvice returns d with a step for the case that Oracle has ended password logins, if that may explain the verdict.
 // The message shows this step before the usual repair.
@@ -55,7 +55,7 @@ func (t messageInput) passwordLoginsEnded() diagnosis {
 	d := t.withChangedElsewhereRepair(because(cause + t.passwordRefusalCauseClause()).note(t.migrationNote()))
 	if t.assumesPasswordLoginsEnded() {
 		d = t.withMoveToTokensRepair(because(cause + ". Oracle has probably ended password logins on this pod."))
-		d.step = "If other users' passwords still work, follow the runbook instead of these steps. " + d.step
+		d.step = "If other users' passwords still work, follow the runbook. Otherwise, " + lowerFirst(d.step)
 		if !triesAgain && !t.passwordUnused {
 			d = t.withReleaseAlternative(d)
 		}

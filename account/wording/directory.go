@@ -116,7 +116,7 @@ func directoryEffect(d account.Directory, state account.DirectoryState) string {
 	case state == account.DirectoryOK || state == account.DirectoryUnchecked:
 		return ""
 	case d.HasWatchedUsers:
-		return "The engine cannot look up the users that it watches, so it would not notice a lock. It cannot rotate passwords either."
+		return "The engine cannot look up the users that it watches, so it would not notice a lock. No password can be rotated either."
 	}
 	return "Applications are not affected, but their passwords cannot be rotated."
 }

@@ -314,6 +314,9 @@ func (t messageInput) retryAfterUnlockText(until time.Time) string {
 	if until.Before(t.Integration.PausedUntil) {
 		when = "Checks are paused, so run the command to check the account at " + clock.Stamp(until)
 	}
+	if t.unlockClauseIfReleaseFailed() != "" && t.Policy.UnlockDelay > 0 { // the reader may not have unlocked the user yet
+		return when + ". Note that Oracle can reject logins for " + formatDuration(t.Policy.UnlockDelay) + " after an unlock."
+	}
 	return when + t.unlockDelayClause() + "."
 }
 

@@ -144,8 +144,8 @@ func (t messageInput) pairUsers() (current, standby string) {
 
 // pairRotationWithCopiesStep returns the step for rotating a pair if applications may keep their own copies of the user name and password.
 func pairRotationWithCopiesStep(current, standby string) string {
-	return "If applications keep their own copy of a password, first switch them to the current user " + current + ", because a rotation " +
-		"changes the password of " + standby + ". Then run the command to rotate, and give those applications the new user name and password."
+	return "A rotation gives " + standby + " a new password, and makes it the current user. So first make sure that applications with their " +
+		"own copy of a password log in as " + current + ". Then run the command to rotate, and switch those applications to " + standby + "."
 }
 
 // withExpiredPasswordRepair returns d with the way to replace a password that has expired.

@@ -222,7 +222,7 @@ func (s signerInput) diagnoseNextKey() diagnosis {
 	}
 
 	return because("The identity domain does not trust the signer's next certificate yet.").
-		do("Run the command, which shows that certificate ("+next.Alias+") and the steps to import it.", s.certificateCommand()).
+		do("Run the command, which shows the next certificate ("+next.Alias+") and how to import it into the domain.", s.certificateCommand()).
 		note(s.trialNote(next))
 }
 

@@ -105,7 +105,7 @@ func TestResolutionDescribesCurrentState(t *testing.T) {
 		},
 		"below min_severity": {
 			snapshotOf(integration("gl", locked, 1)), snapshotOf(integration("gl", account.StateUnchecked, 2)), day,
-			"It is not known whether the problem (locked user) is over. The state is now unchecked, and the status in Vault shows what to do next.",
+			"It is not known whether the problem (locked user) is over. The state of gl is now unchecked, and its status shows what to do next.",
 		},
 		"deleted":                  {snapshotOf(integration("gl", locked, 1)), snapshotOf(), day, "The entry was deleted"},
 		"its mount is not watched": {snapshotOf(integration("gl", locked, 1)), gone, day, "does not monitor this mount any more"},

@@ -2,6 +2,7 @@ package notify
 
 import (
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
@@ -133,12 +134,16 @@ func (p *planner) subjectsCloseReason(subjects []string, e SentIncident) (receiv
 	unproven := slices.DeleteFunc(slices.Clone(subjects), isOver)
 	problem := problemInWords(e.State, e.Reason)
 	notKnown := fmt.Sprintf("It is not known whether the problem (%s) is over.", problem)
+	hasOtherState := func(subject string) bool { return p.findings.StatesByKey[subject] != e.State }
 
 	switch {
 	case len(subjects) == 0: // an outage that was stored without its members
 		return receiver.Closed, notKnown
 	case len(unproven) == len(subjects):
 		outcome, text := p.explainUnprovenRecovery(unproven, e)
+		if outcome == receiver.Changed && e.State == string(account.StateRejected) && !slices.ContainsFunc(subjects, hasOtherState) {
+			return outcome, "Oracle still rejects the logins, but the details have changed. The status of each integration shows what to do next."
+		}
 		return outcome, notKnown + " " + text
 	case len(unproven) > 0 && !slices.ContainsFunc(unproven, mayWork):
 		return receiver.PartlyResolved, fmt.Sprintf("The problem (%s) is over for %d of %d integrations. You get separate notifications for those that "+
@@ -164,7 +169,7 @@ func (p *planner) recoveryText(subjects []string, e SentIncident) string {
 	hasPassword := func(key string) bool { return !p.findings.HasNoPasswordByKey[key] }
 	switch {
 	case aboutExpiry && !slices.ContainsFunc(subjects, hasPassword):
-		over = "The password was removed from Vault"
+		over = "The reminders end, because an operator has retired the password from Vault"
 	case aboutExpiry:
 		over = "The expiry date has changed"
 	case e.Reason == string(account.ReasonForeignFailedLogins) && !watched:
@@ -265,7 +270,7 @@ func (p *planner) explainUnprovenRecovery(subjects []string, e SentIncident) (re
 	case outcome == receiver.Deleted:
 		return outcome, "The entry was deleted from Vault, so the engine no longer checks it."
 	}
-	return outcome, fmt.Sprintf("The state is now %s, and the status in Vault shows what to do next.", withSpaces(p.findings.StatesByKey[first]))
+	return outcome, fmt.Sprintf("The state of %s is now %s, and its status shows what to do next.", path.Base(first), withSpaces(p.findings.StatesByKey[first]))
 }
 
 // stateCountsText returns a list such as "1 deleted, 2 paused".

@@ -252,10 +252,10 @@ func (m *migration) follow(n int, text, action string) {
 	case slow && says("release the hold") && m.works(n):
 		m.Put("reconcile/"+nameOf(n), fields{"action": "release"})
 	case slow, action == "":
-	case says("Let applications read") && says("shows the next step"):
+	case says("applications read tokens from") && says("shows the next step"):
 		m.readsTokens[n] = true
 		m.justMoved = append(m.justMoved, n)
-	case says("Let applications read"), says("Retire the unused password"):
+	case says("applications read tokens from"), says("Retire the unused password"):
 		m.retire(n, action)
 	case says("use tokens and retire the password"):
 		m.retire(n, "vault write -f oracle-financials/retire/"+nameOf(n))

@@ -192,7 +192,7 @@ func (y *watchedYear) awaitLockMail(n int, cause string, limit time.Duration) {
 }
 
 // untrueOfWatchedUsers matches the claim that a login works, and the advice that needs a stored login.
-var untrueOfWatchedUsers = regexp.MustCompile(`(?i)can log in|still work|login works|not affected|change-password|release|rotate the|retire|signer`)
+var untrueOfWatchedUsers = regexp.MustCompile(`(?i)can log in|still work|login works|not affected|change-password|release|rotate |retire|signer`)
 
 // Send implements receiver.Receiver.
 func (y *watchedYear) Send(ctx context.Context, m receiver.Message) error {

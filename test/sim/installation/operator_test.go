@@ -279,7 +279,7 @@ func (w *world) paste(name, message string, c mounttest.Command) {
 			w.importCertificate()
 		}
 		return
-	case c.Operation == read && strings.Contains(message, "Let applications read"):
+	case c.Operation == read && strings.Contains(message, "applications read tokens from"):
 		w.stopReadingPassword(name) // the next round reads the status
 		return
 	case c.Operation == read:
