@@ -18,7 +18,7 @@ const MaxAllowlistEntries = 100
 // so writing only the new value would drop all other values.
 const askForWholeList = "Ask " + forWholeList
 
-const forWholeList = "an administrator to write the whole list again, with its present entries and the missing ones"
+const forWholeList = "a Vault administrator to add the missing entries to that setting, by writing its whole list again"
 
 // askIfSameDomain is the advice that ends an error about a host that is not allowed. It asks for the host only if its pod uses the same
 // identity domain, because another domain may have different users with the same names.

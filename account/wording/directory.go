@@ -157,8 +157,8 @@ func directoryRefused(d account.Directory, h account.DirectoryHealth, hold locko
 	switch {
 	case d.Kind != oracle.FusionDirectory, d.PasswordExpiry.Expired(now), d.PasswordsMayHaveEnded:
 	case hold.RefusedLogins <= 1:
-		return rejected.do("If nobody has changed this user's password, run the command to release the hold, so that the engine tries again.",
-			release).note(another)
+		return rejected.do("If somebody has changed this user's password, store the new one in Vault. Otherwise, run the command, which lets "+
+			"the engine try the login again.", release).note(another)
 	default:
 		step = "If the whole pod was failing, release the hold when the pod works, so that the engine logs in again. Otherwise, " + store + "."
 	}

@@ -301,7 +301,7 @@ func (t messageInput) waitAfterUnlockStep() string {
 	case unlock != "" && standby:
 		wait = unlock + "and " + wait
 	case unlock != "":
-		wait = t.stopApplicationsClause() + ", " + unlock + "and " + wait
+		wait = t.stopApplicationsClause() + ", " + unlock + "and " + wait + " before you start the applications again"
 	case !standby:
 		wait = t.stopApplicationsClause() + " until the engine has logged in"
 	}
@@ -327,7 +327,7 @@ func (t messageInput) unlockClauseIfReleaseFailed() string {
 	if status, _ := t.Ledger.FreshStatus(); !t.Ledger.ReleaseLoginRefused() || status.Locked == oracle.No {
 		return ""
 	}
-	return "unlock " + t.Integration.Username + " if necessary, "
+	return "unlock " + t.Integration.Username + " if it is still locked, "
 }
 
 // unlockDelayCause returns a sentence that says why the engine waits for unlock_delay.

@@ -144,8 +144,9 @@ func (t messageInput) pairUsers() (current, standby string) {
 
 // pairRotationWithCopiesStep returns the step for rotating a pair if applications may keep their own copies of the user name and password.
 func pairRotationWithCopiesStep(current, standby string) string {
-	return "A rotation gives " + standby + " a new password, and makes it the current user. So first make sure that applications with their " +
-		"own copy of a password log in as " + current + ". Then run the command to rotate, and switch those applications to " + standby + "."
+	return "The integration has two users. A rotation gives " + standby + " a new password, and switches to it. First make sure that " +
+		"applications with their own copy of a password log in as " + current +
+		". Then run the command to rotate, and switch those applications to " + standby + "."
 }
 
 // withExpiredPasswordRepair returns d with the way to replace a password that has expired.

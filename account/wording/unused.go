@@ -39,7 +39,7 @@ func (t messageInput) withRetirementAlternative(d diagnosis) diagnosis {
 // withRetirementRepair returns d with the removal of the password in place of every other repair.
 func (t messageInput) withRetirementRepair(d diagnosis) diagnosis {
 	d.notes = nil
-	return d.do("Applications now read only tokens from Vault. Retire the unused password, unless a rarely run job or an application with its "+
+	return d.do("No application reads this password from Vault any more. Retire the unused password, unless a rarely run job or an application with its "+
 		"own copy still needs it.", t.retireCommand())
 }
 

@@ -270,6 +270,11 @@ func (p *planner) explainUnprovenRecovery(subjects []string, e SentIncident) (re
 	case outcome == receiver.Deleted:
 		return outcome, "The entry was deleted from Vault, so the engine no longer checks it."
 	}
+
+	if next, reported := p.incidentsByKey[first]; reported {
+		return outcome, fmt.Sprintf("%s now has another problem (%s), for which you get a separate notification.",
+			path.Base(first), problemInWords(next.State, next.Reason))
+	}
 	return outcome, fmt.Sprintf("The state of %s is now %s, and its status shows what to do next.", path.Base(first), withSpaces(p.findings.StatesByKey[first]))
 }
 
