@@ -220,7 +220,7 @@ func (r *reader) makeMistakes() {
 	want("gives no reason", func() { patch("client_id", application) })
 	must(pod.SetSwitches(oraclesim.Switches{}))
 	patch("ca_cert", "")
-	want("does not respond", func() { patch("ca_cert", string(pod.CACertPEM())) })
+	want("is unavailable", func() { patch("ca_cert", string(pod.CACertPEM())) })
 }
 
 func (r *reader) useProxy() {
