@@ -174,8 +174,9 @@ func withDirectoryRemovalAdvice(diagnosed diagnosis, d account.Directory, state 
 		if d.HoldsGeneratedPassword {
 			deletion = "delete it with force=true."
 		}
-		diagnosed.passwordLoginsEndedStep = passwordLoginsEndedPrefix + "remove this directory from its integrations, and " + deletion
-		return diagnosed.note("You can replace this directory with an identity domain, which needs no password.")
+		removal := "Only if Oracle confirms that it has ended password logins, remove this directory from its integrations, and " + deletion
+		return diagnosed.withFollowUpStep(Paragraph(diagnosed.followUpStep, removal)).
+			note("You can replace this directory with an identity domain, which needs no password.")
 	}
 	return diagnosed
 }

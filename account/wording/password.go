@@ -144,7 +144,7 @@ func (t messageInput) pairUsers() (current, standby string) {
 
 // pairRotationWithCopiesStep returns the step for rotating a pair if applications may keep their own copies of the user name and password.
 func pairRotationWithCopiesStep(current, standby string) string {
-	return "The integration has two users. A rotation gives " + standby + " a new password, and switches to it. First make sure that " +
+	return "A rotation gives the standby user " + standby + " a new password, and switches to that user. First make sure that " +
 		"applications with their own copy of a password log in as " + current +
 		". Then run the command to rotate, and switch those applications to " + standby + "."
 }

@@ -110,7 +110,7 @@ func (t messageInput) standbyExpiryText() string {
 	if !t.StandbyCopyExpiresSoon(t.now) || t.Standby.PasswordExpired(t.now) {
 		return ""
 	}
-	return "The standby's password expires on " + t.Standby.ExpiryTimeText() + "."
+	return "The password of the standby user " + t.Standby.Integration.Username + " expires on " + t.Standby.ExpiryTimeText() + "."
 }
 
 // standbyExpiryNote returns standbyExpiryText, unless the message is about that expiry alone.

@@ -79,8 +79,8 @@ func podReleaseCommand(s Symptom) string {
 func refusalsNearDeadlineMessage(releases bool) string {
 	const opening = "Applications probably cannot log in. Oracle rejects several users of this pod."
 	if releases {
-		return opening + stopApplicationsAdvice + " Do not change any password until you know the cause. After an outage, run the " +
-			"command, which tests each login once. After an environment refresh, follow the runbook. If Oracle has ended password logins, switch " +
+		return opening + stopApplicationsAdvice + " Do not change any password until you know the cause. If it was an outage, run the " +
+			"command, which tests each login once. If the pod was refreshed, follow the runbook. If Oracle has ended password logins, switch " +
 			"to tokens from a signer (a private key in Vault) or a client secret."
 	}
 	return opening + " " + wording.DeadlineAdvice + " Otherwise, look in Fusion for locks and changed passwords." + seeStatusAdvice

@@ -87,8 +87,8 @@ func (p *planner) deadlineCloseReason(key string, e SentIncident) (receiver.Clos
 	case key != deadlineKey(e.Mount, end):
 		return receiver.Closed, "The deadline for switching to tokens was changed to " + displayDateText(end) + "."
 	case !p.now.Before(end):
-		return receiver.Closed, "The deadline for switching to tokens has arrived, and some integrations may still need their passwords. " +
-			"If Oracle rejects a password, you get a separate notification."
+		return receiver.Closed, "The deadline for switching to tokens has arrived, so these reminders end. Some integrations may still need " +
+			"their passwords. If Oracle rejects a password, you get a separate notification."
 	case p.findings.receiverScope != nil:
 		return "", "No integration that this receiver's match selects needs a password any more." + unusedPasswordCaveat
 	}

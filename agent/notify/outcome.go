@@ -265,17 +265,33 @@ func (p *planner) explainUnprovenRecovery(subjects []string, e SentIncident) (re
 	switch {
 	case pauseMessage != "":
 		return outcome, pauseMessage
+	case p.nextProblemText(subjects) != "":
+		return outcome, p.nextProblemText(subjects)
 	case len(subjects) > 1:
 		return outcome, "The integrations now have these states: " + p.stateCountsText(subjects) + ". The status of each shows what to do next."
 	case outcome == receiver.Deleted:
 		return outcome, "The entry was deleted from Vault, so the engine no longer checks it."
 	}
-
-	if next, reported := p.incidentsByKey[first]; reported {
-		return outcome, fmt.Sprintf("%s now has another problem (%s), for which you get a separate notification.",
-			path.Base(first), problemInWords(next.State, next.Reason))
-	}
 	return outcome, fmt.Sprintf("The state of %s is now %s, and its status shows what to do next.", path.Base(first), withSpaces(p.findings.StatesByKey[first]))
+}
+
+// nextProblemText returns a sentence about the problem that the subjects have now. It returns "" unless they all have the same state, and
+// the receiver is notified of it.
+func (p *planner) nextProblemText(subjects []string) string {
+	next := p.incidentsByKey[subjects[0]]
+	differs := func(subject string) bool {
+		i, reported := p.incidentsByKey[subject]
+		return !reported || i.State != next.State
+	}
+	if slices.ContainsFunc(subjects, differs) {
+		return ""
+	}
+
+	who := path.Base(subjects[0]) + " now has"
+	if len(subjects) > 1 {
+		who = fmt.Sprintf("%d integrations now have", len(subjects))
+	}
+	return fmt.Sprintf("%s another problem (%s), for which you get a separate notification.", who, problemInWords(next.State, next.Reason))
 }
 
 // stateCountsText returns a list such as "1 deleted, 2 paused".
