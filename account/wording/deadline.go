@@ -17,7 +17,7 @@ const DeadlineAdvice = passwordLoginsEndedPrefix + "switch to tokens from a sign
 // SignerDeadlineAdvice is the advice for a user with a signer whose password Oracle may reject because it has ended password logins.
 const SignerDeadlineAdvice = passwordLoginsEndedPrefix + "use tokens and retire the password (remove it from Vault)."
 
-const passwordLoginsEndedPrefix = "Oracle may have ended password logins. If Oracle confirms this, "
+const passwordLoginsEndedPrefix = "Oracle may have ended password logins. If Oracle has announced this, "
 
 // withPasswordLoginsEndAdvice returns d with a step for the case that Oracle has ended password logins, if that may explain the verdict.
 // The message shows this step before the usual repair.

@@ -174,7 +174,8 @@ func withDirectoryRemovalAdvice(diagnosed diagnosis, d account.Directory, state 
 		if d.HoldsGeneratedPassword {
 			deletion = "delete it with force=true."
 		}
-		removal := "Only if Oracle confirms that it has ended password logins, remove this directory from its integrations, and " + deletion
+		removal := "Oracle may also have ended password logins. Only if Oracle has announced this, remove this directory from its integrations, and " +
+			deletion
 		return diagnosed.withFollowUpStep(Paragraph(diagnosed.followUpStep, removal)).
 			note("You can replace this directory with an identity domain, which needs no password.")
 	}

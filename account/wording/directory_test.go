@@ -21,8 +21,8 @@ func TestRemovingDirectoryIsAlternativeToItsRepair(t *testing.T) {
 			health := account.DirectoryHealth{State: state, Detail: "HTTP 401"}
 
 			message := wording.DirectoryStatusOf(d, health, s.Ledger, s.Policy, accounttest.Start.Add(account.Day)).Message
-			_, rest, _ := strings.Cut(message, "delete it")
-			if !strings.Contains(rest, "Otherwise") || accounttest.Words(message) > accounttest.MaxWords {
+			_, removal, _ := strings.Cut(message, "Only if Oracle has announced")
+			if !strings.Contains(removal, "delete it") || accounttest.Words(message) > accounttest.MaxWords {
 				t.Errorf("%s after %d refusals: got %q, want two alternatives in at most %d words", state, refusals, message, accounttest.MaxWords)
 			}
 		}

@@ -327,7 +327,7 @@ func (t messageInput) unlockClauseIfReleaseFailed() string {
 	if status, _ := t.Ledger.FreshStatus(); !t.Ledger.ReleaseLoginRefused() || status.Locked == oracle.No {
 		return ""
 	}
-	return "unlock " + t.Integration.Username + " if it is still locked, "
+	return "unlock " + t.Integration.Username + " if Fusion shows a lock, "
 }
 
 // unlockDelayCause returns a sentence that says why the engine waits for unlock_delay.

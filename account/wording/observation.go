@@ -92,8 +92,8 @@ func (t messageInput) noSuchUser() diagnosis {
 		d := because(fmt.Sprintf("The directory named %s does not know the user %s. The user was probably deleted, but may have been renamed.", i.Directory,
 			i.Username))
 		return t.withManualPasswordRepair(d, "create the user again in Fusion with its roles, and store its password", t.target().enterPasswordAction()).
-			withStepForChangePassword(repairStep + " The command guides you, and asks you to set a password. At that point, if the " +
-				"user was deleted, create it again with its roles.").
+			withStepForChangePassword(repairStep + " If the user was deleted, create it again with its roles when the command asks you to set " +
+				"a password in Fusion.").
 			note("If the user was renamed, " + usernameAdvice + ".")
 	}
 

@@ -232,7 +232,7 @@ func (s signerInput) trialNote(next account.SigningKey) string {
 	case s.Health.KeyTrialLacksUser:
 		return "To test the new key, " + NoTrialUserAdvice(s.name) + "."
 	case next.TrialError != "":
-		return fmt.Sprintf("The last test of the new key got no token (%s).", next.TrialError)
+		return fmt.Sprintf("The last test with that certificate got no token (%s).", next.TrialError)
 	}
 	return ""
 }

@@ -49,7 +49,7 @@ func TestOnlyEvidenceResolvesAProblem(t *testing.T) {
 		"paused":            {many(1, limited, 1), many(1, paused, 2, untilMay), receiver.Paused, "2026-05-01"},
 		"deleted":           {many(1, locked, 1), nil, receiver.Deleted, "not known"},
 		"group paused":      {many(12, limited, 1), many(12, paused, 2), receiver.Paused, "not known"},
-		"group got worse":   {many(12, rejected, 1), many(12, locked, 2), receiver.Changed, "12 locked"},
+		"group got worse":   {many(12, rejected, 1), many(12, locked, 2), receiver.Changed, "12 integrations now have another problem (locked"},
 		"group logs in":     {many(12, rejected, 1), many(12, limited, 2), "", "for all"},
 		"renewed, paused":   {many(1, ok, 1, soon), many(1, paused, 2, untilMay), "", "has changed"},
 		"expiries deleted":  {many(12, ok, 1, soon), nil, receiver.Deleted, "12 deleted"},

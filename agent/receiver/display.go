@@ -153,7 +153,7 @@ func (m Message) command() (label, command string) {
 		command = m.GroupMembers[0].RepairCommand
 	}
 	if command != m.RepairCommand && m.MemberCount > 1 {
-		conditions = append(conditions, fmt.Sprintf("for %s, the first of %d", m.GroupMembers[0].Name, m.MemberCount))
+		conditions = append(conditions, fmt.Sprintf("for %s, which is one of the %d affected", m.GroupMembers[0].Name, m.MemberCount))
 	}
 	if shell.NeedsBash(command) {
 		conditions = append(conditions, "in bash or zsh")
