@@ -177,7 +177,7 @@ func withDirectoryRemovalAdvice(diagnosed diagnosis, d account.Directory, state 
 		removal := "Oracle may also have ended password logins. Only if Oracle has announced this, remove this directory from its integrations, and " +
 			deletion
 		return diagnosed.withFollowUpStep(Paragraph(diagnosed.followUpStep, removal)).
-			note("You can replace this directory with an identity domain, which needs no password.")
+			note("You can replace this directory with one of the type identity_domain, which needs no password.")
 	}
 	return diagnosed
 }

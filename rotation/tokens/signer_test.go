@@ -110,7 +110,7 @@ func TestSignerRotationKeepsCurrentKeyUntilNextIsTrusted(t *testing.T) {
 	if again := m.Read("signers/fin/certificate"); again["alias"] != next["alias"] {
 		t.Error("a second rotate made a third key, though the second may be on its way into Oracle")
 	}
-	wantSigner(m, "not imported", "ok", "shows that certificate ("+next["alias"].(string))
+	wantSigner(m, "not imported", "ok", "shows the next certificate ("+next["alias"].(string))
 
 	m.Restart()
 	m.Read("token/gl") // signed with the current key
