@@ -1,5 +1,6 @@
 # extract takes all fields from one read, so the user name and the password match. Separate data entries are separate reads.
 # connector/ has no ttl field, so the Secret changes only after a rotation.
+# If the integration has a proxy_url, the Secret gets the proxy's URL and login instead of Oracle's.
 # Use a pair of accounts, because the Secret keeps the old password for up to refreshInterval.
 #
 # The operator's generator VaultDynamicSecret can read creds/, but ignores ttl. From version 2.4.0, it can read tokens with getParameters

@@ -1,5 +1,6 @@
 # For an integration whose password is set manually. The operator copies each field of connector/ into the Secret.
 # connector/ has no ttl field, so the application restarts only after a real change.
+# If the integration has a proxy_url, the Secret gets the proxy's URL and login instead of Oracle's.
 # It logs in with the VaultAuth named default in the operator's namespace. To use another one, add spec.vaultAuthRef.
 # The operator's chart creates that VaultAuth with defaultAuthMethod.enabled=true. Its role needs deploy/policies/application.hcl.
 #
