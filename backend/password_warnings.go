@@ -78,8 +78,8 @@ func passwordStillReadWarnings(name string, readers []string) []string {
 	if len(readers) == 0 {
 		return nil
 	}
-	return []string{"the password has had readers in the last 35 days (" + usererror.SomeOf(readers) + "): " +
-		"let them read token/" + name + " instead"}
+	return []string{"the password has had readers in the last 35 days (display names: " + usererror.SomeOf(readers) + "). " +
+		"Let them read token/" + name + " instead"}
 }
 
 // regenerateAdvice says how to replace the client secret of the named integration.

@@ -46,7 +46,7 @@ func configFields() map[string]*framework.FieldSchema {
 		"disable_automated_sweep": {
 			Type: framework.TypeBool,
 			Description: "Stop the engine's own schedule, and the lookups that lookup_period controls (default false). Checks and scheduled " +
-				"rotations then run only when somebody writes to sweep or check/.",
+				"rotations then run only when somebody writes to sweep or check/, as a running agent does.",
 		},
 		"audit_retention": {
 			Type:        framework.TypeDurationSecond,

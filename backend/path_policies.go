@@ -79,11 +79,12 @@ func policyRows() []policyField {
 		},
 		{
 			"rotation_period", func(p *account.Policy) any { return &p.RotationPeriod }, true,
-			"Interval between rotations, at least 1m (default 0: none). Cannot be combined with rotation_schedule.",
+			"Interval between rotations, at least 1m (default 0: none). Writing this field clears rotation_schedule.",
 		},
 		{
 			"rotation_schedule", func(p *account.Policy) any { return &p.RotationSchedule }, true,
-			"Times of the rotations, as a five-field cron expression in UTC, such as 0 2 1 * * (default: none). Cannot be combined with rotation_period.",
+			"Times of the rotations, as a five-field cron expression in UTC, such as 0 2 1 * * (default: none). Writing this field " +
+				"clears rotation_period.",
 		},
 		{
 			"rotation_window", func(p *account.Policy) any { return &p.RotationWindow }, true,

@@ -23,8 +23,8 @@ func checkPasswordUnneeded(s account.Snapshot, readers []string, endsCopies bool
 
 	switch {
 	case stored && len(readers) > 0:
-		return usererror.New(usererror.PasswordNeeded, "the password is kept, because it has had readers in the last 35 days (%s). Let them read "+
-			"token/%s instead. When no application needs the password any more, "+repeatWithForce, usererror.SomeOf(readers), name)
+		return usererror.New(usererror.PasswordNeeded, "the password is kept, because it has had readers in the last 35 days (display names: %s). "+
+			"Let them read token/%s instead. When no application needs the password any more, "+repeatWithForce, usererror.SomeOf(readers), name)
 
 	case stored && !s.TokensInUse(now):
 		return usererror.New(usererror.PasswordNeeded, "the password is kept, because no token was read in the last 35 days, so applications may "+

@@ -168,7 +168,7 @@ func (t messageInput) diagnosePodOrEngineReason() diagnosis {
 	case account.ReasonStorageUnreadable:
 		return t.unreadable()
 	case account.ReasonPaused:
-		return because(t.pauseText()).do("To end the pause earlier, run the command.", t.target().patch("paused_until=null"))
+		return because(t.pauseText()).do("Checks resume then, or earlier if you end the pause.", t.target().patch("paused_until=null"))
 	case account.ReasonUnresolved:
 		return t.rotationUnresolved()
 	case account.ReasonUnverified:

@@ -116,6 +116,13 @@ func TestDrill(t *testing.T) {
 	drill := newReader(t, vaultdev.StartRaft)
 	e2etest.MustDo(t, os.Link(filepath.Join(original.dir, "vault.snap"), filepath.Join(drill.dir, "vault.snap")))
 	_, steps := cut(t, asInstaller(readSteps(t, restorePage, anonymous)), "Run a drill")
+
+	// The command restores nothing while the plugin directory has a file.
+	stray := filepath.Join(drill.vault.PluginDir(), "stray")
+	e2etest.MustDo(t, os.WriteFile(stray, nil, 0o600))
+	drill.run(installer, "! {\n"+steps[0].commands+"}")
+	e2etest.MustDo(t, os.Remove(stray))
+
 	drill.follow(steps[:1])
 	sys := drill.vault.Client().Sys()
 	unseal := func() {

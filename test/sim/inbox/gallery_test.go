@@ -191,6 +191,9 @@ func checkMail(t *testing.T, mail mailbox.Message) {
 	if commands > 1 || commands != len(commandLine.FindAllString(mail.Body, -1)) {
 		t.Errorf("%s has %d commands, or one within a sentence", subject, commands)
 	}
+	if commands == 0 && strings.Contains(strings.ToLower(text), "the command") {
+		t.Errorf("%s speaks of a command that it does not have", subject)
+	}
 	if linkInCommand.MatchString(mail.Body) {
 		t.Errorf("%s has a link in its command, which mail filters would replace", subject)
 	}
