@@ -14,11 +14,11 @@ import (
 // MaxAllowlistEntries limits the length of an allowlist. Longer lists should use wildcards.
 const MaxAllowlistEntries = 100
 
-// askForWholeList is the advice that ends an error about an allowlist. It asks for the whole list, because a write replaces the list,
+// askForWholeList is the advice that ends an error about an allowlist. It mentions the present entries, because a write replaces the list,
 // so writing only the new value would drop all other values.
 const askForWholeList = "Ask " + forWholeList
 
-const forWholeList = "a Vault administrator to add the missing entries to that setting, by writing its whole list again"
+const forWholeList = "a Vault administrator to extend that list, and to keep its present entries"
 
 // askIfSameDomain is the advice that ends an error about a host that is not allowed. It asks for the host only if its pod uses the same
 // identity domain, because another domain may have different users with the same names.

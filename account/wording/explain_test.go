@@ -423,7 +423,7 @@ func TestRotationMessages(t *testing.T) {
 			[]string{"wait for the rotation's result. <>"},
 			"MFA",
 		},
-		"refused, and nothing else is kept": {[]accounttest.Change{refused}, []string{"asks for the valid password"}, "use_"},
+		"refused, and nothing else is kept": {[]accounttest.Change{refused}, []string{"Enter the valid password"}, "use_"},
 		"refused, and one is kept": {
 			[]accounttest.Change{refused, kept},
 			[]string{"erp/reconcile/gl action=use_pending`"},

@@ -144,9 +144,9 @@ func (t messageInput) pairUsers() (current, standby string) {
 
 // pairRotationWithCopiesStep returns the step for rotating a pair if applications may keep their own copies of the user name and password.
 func pairRotationWithCopiesStep(current, standby string) string {
-	return "A rotation gives the standby user " + standby + " a new password, and switches to that user. First make sure that " +
-		"applications with their own copy of a password log in as " + current +
-		". Then run the command to rotate, and switch those applications to " + standby + "."
+	return "A rotation gives the standby user " + standby + " a new password, and switches to that user. If an application has " +
+		"its own copy of that user's password, first move it to " + current + ". Then run the command to rotate, and switch all " +
+		"applications with a copy to " + standby + "."
 }
 
 // withExpiredPasswordRepair returns d with the way to replace a password that has expired.

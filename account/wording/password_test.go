@@ -76,7 +76,7 @@ func TestActionForBadPassword(t *testing.T) {
 			if want != rotate && !strings.Contains(strings.Join(v.Warnings, " "), " fail, run `vault write -f "+rotate) {
 				t.Errorf("%s, %s: no warning offers the rotation: %s", problem, name, adviceText(t, v))
 			}
-			if want == rotate && setup.column == pairWithCopies && !strings.Contains(v.Message, "own copy of a password log in as API_GL.") {
+			if want == rotate && setup.column == pairWithCopies && !strings.Contains(v.Message, "first move it to API_GL.") {
 				t.Errorf("%s, %s: the message names no user for the copies: %s", problem, name, v.Message)
 			}
 		}

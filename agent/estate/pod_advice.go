@@ -121,8 +121,8 @@ func refusalAdvice(reason account.Reason, first Symptom, released bool) (wording
 		if released {
 			return wording.Advice{
 				Message: "Applications probably cannot log in. Oracle still rejects several users of this pod after another try. Look in Fusion for " +
-					"locks, and for expired or changed passwords. If the whole pod was failing, wait until it works, and then run the pod's release " +
-					"command again, which retries each login." + seeStatusAdvice,
+					"locks, and for expired or changed passwords. If the whole pod was failing, wait until it works, and then retry the logins " +
+					"with the same release command as before." + seeStatusAdvice,
 				RepairCommand: show,
 			}, true
 		}
@@ -137,8 +137,8 @@ func refusalAdvice(reason account.Reason, first Symptom, released bool) (wording
 		if released {
 			return wording.Advice{
 				Message: "Applications that read tokens cannot log in. This pod still rejects several users' tokens after another try. Check the " +
-					"signer's scope, and look in Fusion for locks. If the whole pod was failing, wait until it works, and then run the pod's release " +
-					"command again, which retries each login." + seeStatusAdvice,
+					"signer's scope, and look in Fusion for locks. If the whole pod was failing, wait until it works, and then retry the logins " +
+					"with the same release command as before." + seeStatusAdvice,
 				RepairCommand: show,
 			}, true
 		}

@@ -327,7 +327,7 @@ func (p *planner) earlierProblemNote(i Incident) string {
 	case problemName(before.State, before.Reason) == problemName(i.State, i.Reason):
 		return " The problem is less severe than before."
 	case stateProvesRecovery(before.State, i.State) && i.Reason == string(account.ReasonStandbyTrouble):
-		return fmt.Sprintf(" For the user that applications now get, the earlier problem (%s) is over.", problem)
+		return fmt.Sprintf(" Applications no longer have the earlier problem (%s).", problem)
 	case stateProvesRecovery(before.State, i.State):
 		return fmt.Sprintf(" The earlier problem (%s) is over.", problem)
 	}

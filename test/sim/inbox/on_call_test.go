@@ -116,7 +116,7 @@ func (s *shift) attend(m receiver.Message) {
 	switch command, _ := mounttest.ParseCommand(commandOf(m)); {
 	case command.Path == "release":
 		s.releasePod(m, command, hadOutage)
-	case strings.Contains(m.Text, "release command again") && hadOutage:
+	case strings.Contains(m.Text, "same release command") && hadOutage:
 		s.releasePod(m, s.lastPodRelease(), hadOutage)
 	case strings.Contains(m.Text, "status command for each integration"):
 		s.followStatuses(m.GroupMembers)
