@@ -20,6 +20,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
+//nolint:gosec // this is a help text
 const credsHelp = `
 The credential has no lease. The other fields tell the application how to call the REST API. For
 a client secret, the response has client_id, client_secret, token_url and scope in place of
@@ -43,7 +44,8 @@ logins in flight during the next second than login_limit allows.
 `
 
 func pathCreds(b *backend) *framework.Path {
-	path := readPath(nounCreds, "credentials", "Read the user name and password, or the client secret, for an application.", credsSchema(), b.credsRead, credsHelp)
+	path := readPath(nounCreds, "credentials", "Read the user name and password, or the client secret, for an application.",
+		credsSchema(), b.credsRead, credsHelp)
 
 	path.Fields["watch"] = &framework.FieldSchema{
 		Type:  framework.TypeBool,

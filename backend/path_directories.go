@@ -93,7 +93,7 @@ var directoryReadOnlyFields = []string{
 func directoryFields() map[string]*framework.FieldSchema {
 	all := directorySchema()
 	all["name"] = nameField("directory")
-	for field, description := range map[string]string{
+	for field, description := range map[string]string{ //nolint:gosec // these are help texts
 		"password":      "For the type fusion: the password of username. Write-only.",
 		"client_secret": "For the type identity_domain: the secret of client_id. Write-only.",
 	} {

@@ -83,8 +83,7 @@ func policyRows() []policyField {
 		},
 		{
 			"rotation_schedule", func(p *account.Policy) any { return &p.RotationSchedule }, true,
-			"Times of the rotations, as a five-field cron expression in UTC, such as 0 2 1 * * (default: none). Writing this field " +
-				"clears rotation_period.",
+			"Times of the rotations, as a five-field cron expression in UTC, such as 0 2 1 * * (default: none). Writing it clears rotation_period.",
 		},
 		{
 			"rotation_window", func(p *account.Policy) any { return &p.RotationWindow }, true,

@@ -64,7 +64,7 @@ func problemInWords(state, reason string) string {
 	return cmp.Or(plainProblemNames[name], name)
 }
 
-var plainProblemNames = map[string]string{
+var plainProblemNames = map[string]string{ //nolint:gosec // these are names of problems
 	"client secret old": "old client secret",
 	"expiry unknown":    "unknown expiry date",
 	"held":              "the engine had stopped logging in",
