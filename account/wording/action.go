@@ -43,7 +43,7 @@ func unclassifiedAction(command string) action { return action{kind: otherAction
 const (
 	checkClause        = "run the command to check the account"
 	releaseClause      = "run the command to release the hold, so that the engine logs in again"
-	confirmResetClause = "run the command to confirm that Oracle's failed-login counter is reset"
+	confirmResetClause = "confirm this with the command"
 )
 
 // commandPrefix precedes a command in a sentence.
