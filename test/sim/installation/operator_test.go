@@ -153,8 +153,11 @@ func (w *world) follow(name string, s status) bool {
 		commands = append(commands, commandsInWords(name, s.Message)...)
 	}
 
-	// Only Oracle can tell an operator that it has ended password logins.
-	mayRemove := w.pod.Switches().PasswordLoginsEnded || strings.Contains(s.Message, "Retire the unused password")
+	// Only Oracle can tell an operator that it has ended password logins. An operator who has moved all applications to tokens does not
+	// need to know that.
+	hasMoved := !slices.ContainsFunc(w.apps, func(a *application) bool { return a.name == name && a.path == "creds" })
+	mayRemove := w.pod.Switches().PasswordLoginsEnded || strings.Contains(s.Message, "Retire the unused password") ||
+		hasMoved && strings.Contains(s.Message, "then retire the password")
 	commands = slices.DeleteFunc(commands, func(c mounttest.Command) bool { return removesPassword(c) && !mayRemove })
 	if name != "" {
 		commands = w.sensible(name, s, commands)
@@ -288,6 +291,9 @@ func (w *world) paste(name, message string, c mounttest.Command) {
 	case removesPassword(c):
 		w.retire(name, c.Path)
 		return
+	case strings.HasPrefix(c.Path, "directories/") && c.Fields["password_set_time"] != nil: // Fusion's administrator looks the day up
+		state, _ := w.pod.State(adminUser)
+		c.Fields["password_set_time"] = state.PasswordSet.UTC().Format(time.DateOnly)
 	case c.Secret == "client_secret" && name != "":
 		w.storeSecret(name, message, c)
 		return
