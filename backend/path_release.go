@@ -75,7 +75,7 @@ func (b *backend) releasePod(ctx context.Context, req request) (*logical.Respons
 // releaseWarnings says for which accounts a release has sent no login, and which still fail.
 func releaseWarnings(r rotation.PodReleaseResult) (warnings []string) {
 	if len(r.Released)+len(r.Held) == 0 {
-		warnings = append(warnings, "no integration on this pod is held, so the engine has tested none. Paused integrations are skipped")
+		warnings = append(warnings, "no login was sent for any integration, because none on this pod is held. Paused integrations are skipped")
 	}
 	warnings = append(warnings, deniedLoginWarnings(r)...)
 
