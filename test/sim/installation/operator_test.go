@@ -289,6 +289,11 @@ func (w *world) paste(name, message string, c mounttest.Command) {
 		w.follow("", w.readStatus(c.Path))
 		return
 	case removesPassword(c):
+		// The message says that the pod has ended password logins. If that is not so, no other message will move the pod's remaining
+		// applications, and the events expect that either every integration has a password reader or none.
+		if strings.Contains(message, "then retire the password") && !w.pod.Switches().PasswordLoginsEnded {
+			w.apps = slices.DeleteFunc(w.apps, func(a *application) bool { return a.path == "creds" })
+		}
 		w.retire(name, c.Path)
 		return
 	case strings.HasPrefix(c.Path, "directories/") && c.Fields["password_set_time"] != nil: // Fusion's administrator looks the day up
