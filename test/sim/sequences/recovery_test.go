@@ -198,8 +198,11 @@ func (w *world) recovery(rt *rapid.T) {
 func (w *world) recoveryBySecondTry(name string, l lockout.Ledger, p account.Policy) (time.Duration, bool) {
 	end, comes := holdEnds(l, p)
 	s := w.truth(name)
-	blocked := s.FailedInARow >= w.pod.Switches().LockThreshold-1 ||
-		len(l.Charges) >= maxFailedInARow-1 // the fourth attempt belongs to the person who repairs
+
+	// The last attempt that cannot lock the account belongs to the person who repairs. If a directory counts, the pod's threshold says
+	// which attempt that is.
+	left := w.pod.Switches().LockThreshold - s.FailedInARow
+	blocked := left <= 1 || len(l.Charges) >= maxFailedInARow-1 || l.DirectoryCountedRefusal && left <= 2
 	soon := l.DirectoryCountedRefusal && w.lag() > 0 // the second try may come an hour after the first, which is within the lag
 	if !comes || blocked || soon || w.untriedCandidates(name) >= p.LoginFailureBudget-engineCharges(l) || w.failedAtDomain[name] ||
 		l.SeenLocked || l.SeenInactive || !l.UnblockedAt.IsZero() || l.MayTryNewPassword || w.lag() > time.Until(end) {
