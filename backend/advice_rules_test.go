@@ -34,7 +34,9 @@ var adviceRules = map[string]func(advised) bool{
 		return a.Reason != account.ReasonRotationStopped || rotationFailed.in(a.Message)
 	},
 	"a message that speaks of the command has one": func(a advised) bool {
-		return a.RepairCommand != "" || !strings.Contains(strings.ToLower(a.Message), "the command")
+		// The mail that reports a pause has the message, but not its command.
+		shown := a.RepairCommand != "" && a.Reason != account.ReasonPaused
+		return shown || !strings.Contains(strings.ToLower(a.Message), "the command")
 	},
 	"a critical status has an action": func(a advised) bool {
 		needsValue := a.Reason == account.ReasonNotSigned // only a person knows what the signer should allow

@@ -50,7 +50,7 @@ func TestSmokeWritesCannotLockAccount(t *testing.T) {
 	m.Delete("integrations/gl").Want(http.StatusNoContent)
 	for range 5 {
 		m.Write("integrations/other", e2etest.Integration(pod, e2etest.User, e2etest.NewPassword())).
-			Want(http.StatusBadRequest).HasMessage("operator_login_budget")
+			Want(http.StatusBadRequest).HasMessage("used up their failed logins (operator_login_budget)")
 	}
 	if n := e2etest.Refusals(pod, e2etest.User); n != 2 {
 		t.Errorf("people spent %d logins, want operator_login_budget, 2", n)

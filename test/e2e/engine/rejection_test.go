@@ -22,7 +22,7 @@ func TestForcedCheckIgnoresHoldButNotBudget(t *testing.T) {
 		m.Write("check/gl", e2etest.Fields{"force": true}).Want(http.StatusOK).Has(e2etest.Fields{"refused_logins": n})
 	}
 	for range 3 {
-		m.Write("check/gl", e2etest.Fields{"force": true}).Want(http.StatusOK).HasMessage("operator_login_budget")
+		m.Write("check/gl", e2etest.Fields{"force": true}).Want(http.StatusOK).HasMessage("used up their failed logins (operator_login_budget)")
 	}
 	if n := pod.Pod().FailedInARow(e2etest.User); n != 3 {
 		t.Errorf("the account stands at %d failed logins, want one of the engine and two of people", n)
