@@ -140,7 +140,8 @@ func wantWithheld(m *mounttest.Mount, want bool) {
 	m.T.Helper()
 	for _, path := range []string{"creds/gl", "connector/gl"} {
 		if want {
-			m.RefusedAs(usererror.TryAgain, logical.ReadOperation, path, nil, "status/gl", "watch=true")
+			m.RefusedAs(usererror.PasswordWithheld, logical.ReadOperation, path, nil, "status/gl", "watch=true")
+			m.Refused(http.StatusBadRequest, logical.ReadOperation, path, nil)
 		} else {
 			m.Read(path)
 		}

@@ -26,11 +26,11 @@ The credential has no lease. The other fields tell the application how to call t
 a client secret, the response has client_id, client_secret, token_url and scope in place of
 username and password. If the integration is disabled, the read returns 403.
 
-If the engine knows that the password does not work, the read returns 503, because each login
-with that password would bring the account closer to a lock. If Oracle rejects the password and
-the cause is unknown, the engine still returns the password. While it is unknown whether Oracle
-has set the new password of a single account, the read waits for up to ten seconds, and then
-returns 503.
+If the engine knows that the password does not work, the read returns 400 with the code
+password_withheld, because each login with that password would bring the account closer to a
+lock. If Oracle rejects the password and the cause is unknown, the engine still returns the
+password. While it is unknown whether Oracle has set the new password of a single account, the
+read waits for up to ten seconds, and then returns 503.
 
 A proxy or client library can send watch=true to get the password in all of these cases. The
 response then has password_state, and the reader may send the password to Oracle only if that
@@ -260,7 +260,8 @@ func (b *backend) watchPassword(ctx context.Context, req request) (store.Integra
 	return entry, watch, cmp.Or(err, checkEnabled(store.IntegrationRef(req.name), entry.Disabled))
 }
 
-// withheldError returns the error for a read of a password that is known not to work, or nil.
+// withheldError returns the error for a read of a password that is known not to work, or nil. Its status must not be 5xx: Vault Proxy would
+// retry the read and hide the cause, and a load balancer may take the Vault node out of service.
 func withheldError(name string, reason account.WithholdReason) error {
 	var cause string
 	switch reason {
@@ -276,8 +277,9 @@ func withheldError(name string, reason account.WithholdReason) error {
 		cause = "Oracle rejects it, and by its date it has expired"
 	}
 
-	return usererror.New(usererror.TryAgain, "the password is not served, because %s. Do not send an earlier copy, which can lock the account. "+
-		"For the fix, run `vault read MOUNT/status/%s`. If you have to sign in with the password yourself, read creds/ with watch=true", cause, name)
+	return usererror.New(usererror.PasswordWithheld, "the password is not served, because %s. Do not send an earlier copy, which can lock the "+
+		"account. For the fix, run `vault read MOUNT/status/%s`. If you have to sign in with the password yourself, read creds/ with watch=true",
+		cause, name)
 }
 
 // parseReaderReport returns what a read of creds/ reports about the reader's logins. It ignores an unknown test_result.

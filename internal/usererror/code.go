@@ -26,6 +26,7 @@ const (
 	NoSigner          Code = "no_signer"           // the integration has no signer
 	PasswordNeeded    Code = "password_needed"     // the password cannot be removed or omitted, or a request that ends it lacks force
 	PasswordReplaced  Code = "password_replaced"   // a rotation has replaced this password
+	PasswordWithheld  Code = "password_withheld"   // the password is known not to work, so applications must stop sending it
 	BadPasswordPolicy Code = "bad_password_policy" // Vault's password policy generates no usable password
 	RotationOpen      Code = "rotation_open"       // a rotation is not finished
 	RotationFailed    Code = "rotation_failed"     // a rotation changed nothing
