@@ -23,10 +23,6 @@ var (
 	ErrPodNotKnown = errors.New("the directory is not known to belong to this pod")
 )
 
-// ErrWatchedElsewhere is wrapped by the error for a user whose password a directory must not set, because the same identity domain shows that
-// user to an integration that only watches it.
-var ErrWatchedElsewhere = errors.New("the engine never sets the password of a watched user")
-
 // CheckMayWatch returns an error if the directory's answers cannot stand for a watched user of the pod at serverURL. No login would show
 // that the directory describes a namesake on another pod.
 func (d Directory) CheckMayWatch(serverURL string) error {

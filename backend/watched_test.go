@@ -292,25 +292,6 @@ func TestWatchedUserIsJudgedOnlyByItsPodsDomain(t *testing.T) {
 	mounttest.AssertFields(t, "cut off", m.Check(), map[string]any{"reason": "configuration_trouble", "no_result": true})
 }
 
-// The simulated pod has two addresses, which stand for two pods whose directories have the same identity domain.
-func TestOtherPodCannotEndWatchedUsersPassword(t *testing.T) {
-	t.Parallel()
-	m := addWatchingDirectory(mounttest.NewTLSMount(t))
-	m.Put("integrations/gl", watchFields(m, nil))
-	testPod := mounttest.Alias(m.Sim.URL())
-	m.Put("directories/test", m.DomainFields(map[string]any{"allowed_server_hosts": oracle.Host(testPod)}))
-	m.Put("integrations/test", m.Fields(map[string]any{"server_url": testPod, "directory": "test"}))
-
-	m.Refused(400, logical.UpdateOperation, "rotate/test", map[string]any{"force": true})
-	m.AddSigner(map[string]any{"allowed_server_hosts": "127.0.0.1"})
-	m.Patch("integrations/test", map[string]any{"signer": "fin", "password": nil, "replace_user": true})
-	mounttest.AssertFields(t, "an invalidation", m.Put("retire/test/invalidate", nil).Data, map[string]any{"complete": false})
-
-	if !m.Sim.Pod().HasPassword(mounttest.User, mounttest.Password) {
-		t.Error("the vendor's password has ended")
-	}
-}
-
 func TestWatchedUserHasNoCredentialToServeOrChange(t *testing.T) {
 	t.Parallel()
 	m := addWatchingDirectory(mounttest.NewDomainMount(t, oraclesim.Switches{}))

@@ -66,6 +66,7 @@ type mountData struct {
 	directoryCountByAccount  map[account.ID]int    // how many directories log in with an account
 	signers                  map[string]SignerEntry
 	signedUsers              map[signerUserKey][]string // the integrations that get tokens for a user
+	directoryUsers           map[account.ID][]string    // the integrations with a directory that have a user name, on any pod
 }
 
 // CachedIntegration is one integration in memory.
@@ -198,7 +199,7 @@ func (c *Cache) snapshotOfSide(integration account.Integration, entry Integratio
 		integration.DirectoryID = cached.Entry.ID
 		integration.DirectoryKind = cached.Entry.Kind
 		integration.DirectoryAllowlistErr = checkDirectoryServes(directory, integration.Name, entry, integration.Username)
-		integration.DirectoryWrongPodErr = cmp.Or(directory.CheckAddressAllowed(entry.ServerURL), c.checkNotWatchedLocked(directory, integration))
+		integration.DirectoryWrongPodErr = cmp.Or(directory.CheckAddressAllowed(entry.ServerURL), c.checkNoNamesakeLocked(directory, integration.Name, entry))
 		integration.DirectoryState = cached.Health.StateOf(directory)
 	}
 	integration.Rotation.UserSharedWithDirectory = c.anyAccountSharedLocked(entry.Accounts())

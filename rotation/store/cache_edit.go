@@ -150,10 +150,11 @@ func setLedger(user account.ID, ledger lockout.Ledger) cacheEdit {
 func editIntegration(name string, change func(*CachedIntegration)) cacheEdit {
 	return func(c *Cache) []Reference {
 		k := c.integrations[name]
-		before := k.Entry.Accounts()
-		signed := k.Entry.signerUserKeys()
+		old := k.Entry
+		before := old.Accounts()
 		change(&k)
-		c.markChangedForReportLocked(indexSignerUsers(c.signedUsers, name, signed, k.Entry.signerUserKeys()))
+		c.markChangedForReportLocked(updateUserIndex(c.signedUsers, name, old.signerUserKeys(), k.Entry.signerUserKeys()))
+		namesakes := c.indexDirectoryUsersLocked(name, old, k.Entry)
 		k.Entry = k.Entry.withoutSecretsOrAudit()
 		k.revision = c.advanceRevision(name)
 		c.integrations[name] = k
@@ -165,16 +166,18 @@ func editIntegration(name string, change func(*CachedIntegration)) cacheEdit {
 			c.integrationNameByAccount[user] = name
 		}
 		delete(c.deletionRevisions, name)
-		return []Reference{IntegrationRef(name)}
+		return append([]Reference{IntegrationRef(name)}, namesakes...)
 	}
 }
 
 func removeIntegration(name string) cacheEdit {
 	return func(c *Cache) []Reference {
+		affected := []Reference{IntegrationRef(name)}
 		if k, found := c.integrations[name]; found {
 			delete(c.integrations, name)
 			delete(c.lastPodLogins.loginsEndedURLByIntegration, name)
-			c.markChangedForReportLocked(indexSignerUsers(c.signedUsers, name, k.Entry.signerUserKeys(), nil))
+			c.markChangedForReportLocked(updateUserIndex(c.signedUsers, name, k.Entry.signerUserKeys(), nil))
+			affected = append(affected, c.indexDirectoryUsersLocked(name, k.Entry, IntegrationEntry{})...)
 			c.releaseClaimsExcept(name, k.Entry.Accounts(), nil)
 			if len(c.deletionRevisions) >= maxTombstones {
 				c.epoch = rand.Text()[:8]
@@ -183,6 +186,29 @@ func removeIntegration(name string) cacheEdit {
 			c.deletionRevisions[name] = c.advanceRevision(name)
 		}
 
-		return []Reference{IntegrationRef(name)}
+		return affected
 	}
+}
+
+// updateUserIndex updates an index that maps users to the sorted names of their integrations. It removes the named integration under the
+// keys in before, and adds it under those in after. Unless before and after are equal, it returns the other integrations under the keys in
+// before, which shared a user with the named one.
+func updateUserIndex[Key comparable](index map[Key][]string, name string, before, after []Key) (others []string) {
+	if slices.Equal(before, after) {
+		return nil
+	}
+
+	for _, user := range before {
+		index[user] = slices.DeleteFunc(index[user], func(holder string) bool { return holder == name })
+		others = append(others, index[user]...)
+		if len(index[user]) == 0 {
+			delete(index, user)
+		}
+	}
+
+	for _, user := range after {
+		index[user] = append(index[user], name)
+		slices.Sort(index[user])
+	}
+	return others
 }

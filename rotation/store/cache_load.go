@@ -137,6 +137,7 @@ func emptyMount() mountData {
 		directoryCountByAccount:  map[account.ID]int{},
 		signers:                  map[string]SignerEntry{},
 		signedUsers:              map[signerUserKey][]string{},
+		directoryUsers:           map[account.ID][]string{},
 	}
 }
 

@@ -3,9 +3,7 @@ package store
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
-	"strings"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -35,35 +33,6 @@ func (c *Cache) ForeignPodsOfDirectory(name string) (integrations, addresses []s
 	}
 	slices.Sort(addresses)
 	return integrations, slices.Compact(addresses)
-}
-
-// checkNotWatchedLocked returns an error if another pod has a watched user of the integration's name in the identity domain of its
-// directory. The domain has only one user of that name, so a new password would end the one that somebody else holds. The caller must hold c.mu.
-func (c *Cache) checkNotWatchedLocked(directory account.Directory, i account.Integration) error {
-	if i.Watched {
-		return nil
-	}
-
-	// A watched user's directory lists its pod exactly, so those addresses are all that can have one.
-	ownPod := oracle.Host(i.ServerURL)
-	for name, other := range c.directories {
-		if other.Entry.URL != directory.URL {
-			continue
-		}
-
-		for _, pod := range slices.Concat(other.Entry.BoundPodURLs, other.Entry.AllowedServerHosts) {
-			if pod == ownPod || strings.Contains(pod, "*") {
-				continue
-			}
-			owner := c.integrationNameByAccount[account.IDOf(i.Username, "https://"+pod)]
-			if entry := c.integrations[owner].Entry; entry.Watched() && entry.Directory == name {
-				return fmt.Errorf("%w, and the directory %s takes this user for the one that %s watches on %s: give this pod the directory of its own "+
-					"identity domain, or, if both pods have the same user, delete one of the two integrations",
-					account.ErrWatchedElsewhere, directory.Name, owner, pod)
-			}
-		}
-	}
-	return nil
 }
 
 // BindDirectoryPods stores which pods belong to a directory, unless it already has pods. They are derived from the integrations that use

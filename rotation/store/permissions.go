@@ -176,29 +176,6 @@ func (e IntegrationEntry) signerUserKeys() []signerUserKey {
 	return users
 }
 
-// indexSignerUsers updates index, which maps each signer and user to the integrations that get tokens for that user. It removes the named
-// integration under the keys in before, and adds it under those in after. Unless before and after are equal, it returns the other
-// integrations under the keys in before, which shared a user with the named one.
-func indexSignerUsers(index map[signerUserKey][]string, name string, before, after []signerUserKey) (others []string) {
-	if slices.Equal(before, after) {
-		return nil
-	}
-
-	for _, user := range before {
-		index[user] = slices.DeleteFunc(index[user], func(holder string) bool { return holder == name })
-		others = append(others, index[user]...)
-		if len(index[user]) == 0 {
-			delete(index, user)
-		}
-	}
-
-	for _, user := range after {
-		index[user] = append(index[user], name)
-		slices.Sort(index[user])
-	}
-	return others
-}
-
 // EntriesDeniedByDirectory returns the labels of the integrations and signers that refer to the named directory, but are excluded by its
 // allowlists or, for a signer, belong to another identity domain.
 func (c *Cache) EntriesDeniedByDirectory(name string) []string {

@@ -67,9 +67,9 @@ func TestUpgradedDirectoryKeepsRotatingAtAddressesInUse(t *testing.T) {
 	m, written := openGolden(t, "testdata/storage-6d67d466.json")
 	trustStoredCertificates(m)
 	m.Delete("integrations/retired")
-	second := mounttest.NewTLSPod(t, mounttest.Users()...)
+	second := mounttest.NewTLSPod(t, oraclesim.User{Name: "API_SECOND", Password: mounttest.Password})
 	m.Put("integrations/second", m.Fields(map[string]any{
-		"server_url": second.URL(), "ca_cert": string(second.CACertPEM()), "directory": "domain",
+		"server_url": second.URL(), "ca_cert": string(second.CACertPEM()), "username": "API_SECOND", "directory": "domain",
 	}))
 	m.RefusedAs(usererror.RotationFailed, logical.UpdateOperation, "rotate/second", nil, "allowed_server_hosts")
 
