@@ -25,7 +25,9 @@ func (c *passwordChange) recordRefusalOrLock() {
 	if s.DirectoryView.Locked && s.Held && s.HeldUntil == nil {
 		c.awaitsUnlock = true
 	}
-	if s.Reason == account.ReasonUnlockedWaiting && s.HeldUntil != nil {
+
+	// After a refused release, the engine waits only in case somebody has unlocked the user. The person knows that better, and is asked.
+	if s.Reason == account.ReasonUnlockedWaiting && s.HeldUntil != nil && !s.RefusedAfterRelease {
 		c.unlockWaitEnd = *s.HeldUntil
 	}
 }

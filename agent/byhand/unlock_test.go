@@ -73,6 +73,37 @@ func TestUnlockThatStatusReportsCausesWait(t *testing.T) {
 	})
 }
 
+func TestPersonsAnswerDecidesTheWaitAfterARefusedRelease(t *testing.T) {
+	t.Parallel()
+	refuseRelease := func(f *fixture) {
+		f.Check()
+		f.Put("reconcile/gl", map[string]any{"action": "release"})
+		mounttest.AssertFields(f.T, "after the release", f.Read("status/gl"), map[string]any{"reason": "unlocked_waiting"})
+		f.pod.ResetLogs()
+	}
+
+	runTest(t, "no unlock", func(f *fixture) {
+		f.ChangePassword("Somebody-Elses-1")
+		refuseRelease(f)
+
+		f.wantExit(0, "yes skip SET done"+twice+"today no")
+
+		f.wantServed()
+		f.wantFailedLogins(0)
+	})
+
+	runTest(t, "an unlock", func(f *fixture) {
+		f.lock(false)
+		refuseRelease(f)
+
+		f.wantExit(0, untilWait+"wait")
+
+		f.wantWaited(time.Hour)
+		f.wantServed()
+		f.wantFailedLogins(0)
+	})
+}
+
 func TestLockDuringChangeIsRepaired(t *testing.T) {
 	t.Parallel()
 	for _, domain := range []bool{false, true} {
