@@ -28,6 +28,16 @@ func (s Snapshot) AccountsToLookUp(since, now time.Time) []Snapshot {
 	})
 }
 
+// blockConfirmationPeriod is the default check_period, so that rounds store nothing for an account whose checks are at least as frequent.
+const blockConfirmationPeriod = 15 * time.Minute
+
+// BlockNeedsConfirmation reports whether a round of lookups should store that the user is still locked or inactive. PasswordWithheld
+// depends on when that was last seen, and checks may be hours apart.
+func (s Snapshot) BlockNeedsConfirmation(now time.Time) bool {
+	_, observed, _ := s.UserStatus()
+	return !s.Integration.NoPassword && s.Ledger.ShowsLockedOrInactive() && now.Sub(observed).Abs() > blockConfirmationPeriod
+}
+
 // A LookupChange identifies a difference between the directory's last stored report about an account and a new lookup. Callers compare
 // values with == to recognize a change that has already made a check due.
 type LookupChange struct {

@@ -3,6 +3,7 @@ package account
 import (
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -16,32 +17,65 @@ type WithholdReason int
 const (
 	NotWithheld         WithholdReason = iota
 	WithheldForLock                    // a directory shows the user as locked or inactive
-	WithheldAfterUnlock                // a person has just unlocked or activated the user, and Oracle may still refuse logins
+	WithheldAfterUnlock                // a person has just unlocked the user, and Oracle may still refuse logins
+	WithheldForRotation                // a directory shows that an unfinished rotation has replaced the password
 	WithheldAsEnded                    // Oracle refused the password, which a directory shows as expired, to be changed or replaced
 	WithheldForAge                     // Oracle refused the password, which has expired by its stated date since it last worked
 )
 
 // PasswordWithheld returns why a reader that cannot be told the password's state must not get the password.
 func (s *Snapshot) PasswordWithheld(now time.Time) WithholdReason {
-	switch i := &s.Integration; {
-	case !i.Rotation.StoredPasswordEverWorked: // a new password must reach the caches that hold the old one
+	i := &s.Integration
+	last := s.withLastAnswer()
+	refused := s.Refusal().StoredPasswordRefused
+	// An identity domain that has shown none of the engine's logins may describe a user of the same name on another pod.
+	believed := i.DirectoryKind != oracle.IdentityDomain || s.Ledger.DirectorySeesLogins || refused
+
+	switch {
+	case !i.Rotation.StoredPasswordEverWorked, i.Rotation.Propagating(): // a new password must reach the caches that hold the old one
 		return NotWithheld
 	case now.Before(i.PausedUntil): // nothing would notice a repair
 		return NotWithheld
-	case i.Rotation.Phase != PhaseIdle: // the directory may already describe the rotation's password
-		return NotWithheld
-	case s.Ledger.ShowsLockedOrInactive() && s.WithoutEndedLock(now).Ledger.ShowsLockedOrInactive():
+	case believed && s.blockStillCounts(now) && last.WithoutEndedLock(now).Ledger.ShowsLockedOrInactive():
 		return WithheldForLock
-	case s.Ledger.WaitsAfterManualUnlock(s.Policy.Limits, now):
+	case believed && s.Ledger.WaitsAfterManualUnlock(s.Policy.Limits, now):
 		return WithheldAfterUnlock
-	case !s.Refusal().StoredPasswordRefused:
-		return NotWithheld
-	case s.DirectoryShowsPasswordEnded():
+	case believed && s.ChecksBarred() && last.ReplacedInOracle():
+		return WithheldForRotation
+	case refused && last.DirectoryShowsPasswordEnded():
 		return WithheldAsEnded
-	case s.statedDateExpiredSinceLogin(now):
+	case refused && last.statedDateExpiredSinceLogin(now):
 		return WithheldForAge
 	}
 	return NotWithheld
+}
+
+// withLastAnswer returns a snapshot in which the directory's last answer is up to date even after a failed lookup, which shows no repair.
+// An answer from before the password was stored or last accepted stays outdated.
+func (s *Snapshot) withLastAnswer() *Snapshot {
+	answer := s.Ledger.Observation
+	if _, fresh := s.Ledger.FreshStatus(); fresh || answer == nil {
+		return s
+	}
+	if answer.ObservedAt.Before(clock.Later(s.Integration.CredentialStoredAt, s.EffectiveRecord().LastSuccess)) {
+		return s
+	}
+
+	last := *s
+	last.Ledger = s.Ledger.WithOutdatedReportAsFresh()
+	return &last
+}
+
+// blockStillCounts reports whether the engine has seen a lock or a deactivation, and would know of its end. While lookups fail, somebody
+// may repair the user unnoticed, so the last answer counts only for a limited time.
+func (s *Snapshot) blockStillCounts(now time.Time) bool {
+	if !s.Ledger.SeenLocked && !s.Ledger.SeenInactive {
+		return false
+	}
+
+	_, fresh := s.Ledger.FreshStatus()
+	lookupsWork := fresh && s.Integration.DirectoryState == DirectoryOK // a failed round of lookups shows only in the directory's state
+	return lookupsWork || s.Ledger.ReportIsRecent(now)
 }
 
 // DirectoryShowsPasswordEnded reports whether a directory shows that the stored password has expired, must be changed or was replaced. No

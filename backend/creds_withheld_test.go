@@ -10,6 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
@@ -48,78 +49,42 @@ func statedToExpireIn(d time.Duration) mountStep {
 	}
 }
 
-func TestOnlyPasswordsThatAreKnownNotToWorkAreWithheld(t *testing.T) {
-	t.Parallel()
-	stored := patchWith(map[string]any{"password": "Mistyped-Horse-1", "verify_connection": false})
-	acceptsEnded := oraclesim.Switches{MustChangeAccepted: true, ExpiredAcceptedUntilReport: true}
+func domainFails(m *mounttest.Mount) {
+	inject(m, oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: http.StatusServiceUnavailable, Domain: true})
+}
 
-	for name, tc := range map[string]struct {
-		directory string
-		switches  oraclesim.Switches
-		steps     []mountStep
-		withheld  bool
-	}{
-		"locked":                   {"domain", oraclesim.Switches{}, []mountStep{lockUser, checkNow}, true},
-		"locked by logins":         {"domain", oraclesim.Switches{}, []mountStep{lockByLogins, checkNow}, true},
-		"inactive":                 {"fusion", oraclesim.Switches{}, []mountStep{deactivateUser, checkNow}, true},
-		"locked without directory": {"", oraclesim.Switches{}, []mountStep{lockUser, checkNow}, false},
-		"locked and paused":        {"domain", oraclesim.Switches{}, []mountStep{lockUser, checkNow, pauseChecks}, false},
-		"locked, new password":     {"domain", oraclesim.Switches{}, []mountStep{lockUser, checkNow, stored}, false},
+func domainRecovers(m *mounttest.Mount) { m.Sim.Pod().ClearFaults() }
 
-		"unlocked":  {"domain", oraclesim.Switches{}, []mountStep{lockUser, checkNow, unlockUser, checkNow, wait(59 * time.Minute)}, true},
-		"activated": {"fusion", oraclesim.Switches{}, []mountStep{deactivateUser, checkNow, activateUser, checkNow}, true},
-		"unlocked before the lock times out": {
-			"domain",
-			oraclesim.Switches{LockDuration: time.Hour},
-			[]mountStep{lockByLogins, checkNow, wait(20 * time.Minute), unlockUser, checkNow},
-			true,
-		},
-		"unlocked, and a release rejected": {
-			"domain", oraclesim.Switches{}, []mountStep{lockUser, checkNow, unlockUser, checkNow, rejectNext(1), releaseNow}, true,
-		},
-		"unlocked, and a release accepted": {
-			"domain", oraclesim.Switches{NoAPILockLag: true}, []mountStep{lockUser, checkNow, unlockUser, checkNow, releaseNow}, false,
-		},
-		"unlocked an hour ago": {
-			"domain", oraclesim.Switches{}, []mountStep{lockUser, checkNow, unlockUser, checkNow, rejectNext(1), wait(time.Hour)}, false,
-		},
-		"a lock has timed out": {
-			"domain", oraclesim.Switches{LockDuration: time.Hour}, []mountStep{lockByLogins, checkNow, wait(61 * time.Minute), checkNow}, false,
-		},
-		"a lock has timed out unseen": {
-			"domain", oraclesim.Switches{LockDuration: time.Hour}, []mountStep{lockByLogins, checkNow, wait(66 * time.Minute)}, false,
-		},
+// pollEachMinute restores the default lookup_period. The checks stay a day apart.
+func pollEachMinute(m *mounttest.Mount) { m.Put("config", mounttest.DefaultPace.Config()) }
 
-		"expired":                    {"domain", oraclesim.Switches{}, []mountStep{expireInOracle, checkNow}, true},
-		"must change":                {"domain", oraclesim.Switches{}, []mountStep{demandChange, checkNow}, true},
-		"replaced":                   {"domain", oraclesim.Switches{}, []mountStep{setByOthers, checkNow}, true},
-		"replaced, new password":     {"domain", oraclesim.Switches{}, []mountStep{setByOthers, checkNow, stored}, false},
-		"replaced without directory": {"", oraclesim.Switches{}, []mountStep{setByOthers, checkNow}, false},
-		"expired, but accepted":      {"domain", acceptsEnded, []mountStep{expireInOracle, checkNow}, false},
-		"must change, but accepted":  {"domain", acceptsEnded, []mountStep{demandChange, checkNow}, false},
+func rotateNow(m *mounttest.Mount) { m.Put("rotate/gl", map[string]any{"force": true}) }
 
-		"rejected after its date": {
-			"", oraclesim.Switches{}, []mountStep{statedToExpireIn(time.Minute), checkNow, wait(2 * time.Minute), rejectNext(1), checkNow}, true,
-		},
-		"accepted after its date": {"", oraclesim.Switches{}, []mountStep{statedToExpireIn(-time.Hour), checkNow, rejectNext(1), checkNow}, false},
-		"rejected after an assumed date": {
-			"",
-			oraclesim.Switches{},
-			[]mountStep{func(m *mounttest.Mount) {
-				m.Put("policies/default", map[string]any{"password_max_age": "20d"})
-				m.Advance(20*account.Day - time.Hour)
-				m.Check()
-			}, rejectNext(1), wait(time.Hour), checkNow},
-			false,
-		},
+// setBack sets the stored password in Oracle again, a little later than any earlier change.
+func setBack(m *mounttest.Mount) {
+	m.Advance(time.Minute)
+	m.ChangePassword(mounttest.Password)
+}
 
-		"one 401":                    {"domain", oraclesim.Switches{}, []mountStep{rejectNext(1), checkNow}, false},
-		"a 401 and a failed release": {"domain", oraclesim.Switches{}, []mountStep{rejectNext(2), checkNow, releaseNow}, false},
-	} {
+func failLogins(n int) mountStep { return func(m *mounttest.Mount) { m.FailLogins(mounttest.User, n) } }
+
+// A servingCase is a story, after which plain reads get the password or are refused.
+type servingCase struct {
+	directory string
+	switches  oraclesim.Switches
+	steps     []mountStep
+	withheld  bool
+}
+
+// testServing plays each case on an integration whose login has shown in its directory, if the directory records logins.
+func testServing(t *testing.T, cases map[string]servingCase) {
+	t.Helper()
+	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			mounttest.InFakeTime(t, tc.switches, func(m *mounttest.Mount) {
 				m.AddDirectories(tc.directory)
+				m.Advance(time.Minute)
 				m.Check()
 				m.Advance(10 * time.Minute)
 
@@ -133,6 +98,218 @@ func TestOnlyPasswordsThatAreKnownNotToWorkAreWithheld(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestPasswordOfABlockedUserIsWithheld(t *testing.T) {
+	t.Parallel()
+	var usual oraclesim.Switches
+	lasting := oraclesim.Switches{LockDuration: 30 * account.Day}
+	stored := patchWith(map[string]any{"password": "Mistyped-Horse-1", "verify_connection": false})
+
+	testServing(t, map[string]servingCase{
+		"locked":                      {"domain", usual, []mountStep{lockUser, checkNow}, true},
+		"locked by logins":            {"domain", usual, []mountStep{lockByLogins, checkNow}, true},
+		"inactive":                    {"fusion", usual, []mountStep{deactivateUser, checkNow}, true},
+		"locked without directory":    {"", usual, []mountStep{lockUser, checkNow}, false},
+		"locked and paused":           {"domain", usual, []mountStep{lockUser, checkNow, pauseChecks}, false},
+		"locked, new password":        {"domain", usual, []mountStep{lockUser, checkNow, stored}, false},
+		"locked, and not asked since": {"domain", lasting, []mountStep{lockUser, checkNow, wait(3 * time.Hour)}, true},
+		"locked, first rotation":      {"domain", usual, []mountStep{lockUser, checkNow, rotateNow}, true},
+
+		"lookups fail for 59 minutes": {"domain", usual, []mountStep{deactivateUser, checkNow, domainFails, checkNow, wait(59 * time.Minute)}, true},
+		"lookups fail for 61 minutes": {"domain", usual, []mountStep{deactivateUser, checkNow, domainFails, checkNow, wait(61 * time.Minute)}, false},
+		"only polls fail for 61 minutes": {
+			"domain", usual, []mountStep{pollEachMinute, deactivateUser, checkNow, domainFails, wait(61 * time.Minute)}, false,
+		},
+		"polls fail long after the last check": {
+			"domain", usual, []mountStep{pollEachMinute, deactivateUser, wait(3 * time.Hour), domainFails, wait(40 * time.Minute)}, true,
+		},
+		"lookups fail, and the lock times out": {
+			"domain", oraclesim.Switches{LockDuration: 20 * time.Minute}, []mountStep{lockByLogins, checkNow, domainFails, checkNow, wait(30 * time.Minute)}, false,
+		},
+		"lookups fail, and a login is accepted": {"domain", usual, []mountStep{deactivateUser, checkNow, domainFails, activateUser, checkNow}, false},
+	})
+}
+
+func TestPasswordIsWithheldAfterAPersonsUnlock(t *testing.T) {
+	t.Parallel()
+	var usual oraclesim.Switches
+	lasting := oraclesim.Switches{LockDuration: 30 * account.Day}
+	timed := oraclesim.Switches{LockDuration: time.Hour}
+	shortDelay := func(m *mounttest.Mount) { m.Patch("policies/default", map[string]any{"unlock_delay": "5m"}) }
+
+	testServing(t, map[string]servingCase{
+		"unlocked":                           {"domain", usual, []mountStep{lockUser, checkNow, unlockUser, checkNow, wait(59 * time.Minute)}, true},
+		"unlocked an hour ago":               {"domain", usual, []mountStep{lockUser, checkNow, unlockUser, checkNow, rejectNext(1), wait(time.Hour)}, false},
+		"unlocked before the lock times out": {"domain", timed, []mountStep{lockByLogins, checkNow, wait(20 * time.Minute), unlockUser, checkNow}, true},
+		"unlocked, and a release rejected":   {"domain", usual, []mountStep{lockUser, checkNow, unlockUser, checkNow, rejectNext(1), releaseNow}, true},
+		"unlocked, and a release accepted": {
+			"domain", oraclesim.Switches{NoAPILockLag: true}, []mountStep{lockUser, checkNow, unlockUser, checkNow, releaseNow}, false,
+		},
+
+		"last seen before a short delay": {"domain", lasting, []mountStep{shortDelay, lockUser, checkNow, wait(12 * time.Minute), unlockUser, checkNow}, true},
+		"last seen over an hour ago":     {"domain", lasting, []mountStep{lockUser, checkNow, wait(61 * time.Minute), unlockUser, checkNow}, false},
+		"last seen by a poll":            {"domain", lasting, []mountStep{pollEachMinute, lockUser, wait(3 * time.Hour), unlockUser, checkNow}, true},
+
+		"activated":                   {"domain", usual, []mountStep{deactivateUser, checkNow, activateUser, checkNow}, false},
+		"activated in Fusion":         {"fusion", usual, []mountStep{deactivateUser, checkNow, activateUser, checkNow}, false},
+		"a lock has timed out":        {"domain", timed, []mountStep{lockByLogins, checkNow, wait(59 * time.Minute), checkNow, wait(2 * time.Minute), checkNow}, false},
+		"a lock has timed out unseen": {"domain", timed, []mountStep{lockByLogins, checkNow, wait(66 * time.Minute)}, false},
+	})
+}
+
+func TestPasswordThatAnUnfinishedRotationHasReplacedIsWithheld(t *testing.T) {
+	t.Parallel()
+	slowPod := oraclesim.Switches{PasswordDelay: 30 * time.Second}
+	otherUsers := oraclesim.Switches{DomainNotLoginStore: true}
+
+	testServing(t, map[string]servingCase{
+		"replaced":                    {"domain", slowPod, []mountStep{rotateNow, wait(time.Minute)}, true},
+		"replaced, and lookups fail":  {"domain", slowPod, []mountStep{rotateNow, domainFails, wait(50 * time.Minute)}, true},
+		"verified later":              {"domain", slowPod, []mountStep{rotateNow, wait(2 * time.Hour)}, false},
+		"set in another pod's domain": {"domain", otherUsers, []mountStep{rotateNow, wait(time.Minute)}, false},
+	})
+}
+
+func TestRejectedPasswordIsWithheldOnlyIfItHasEnded(t *testing.T) {
+	t.Parallel()
+	var usual oraclesim.Switches
+	acceptsEnded := oraclesim.Switches{MustChangeAccepted: true, ExpiredAcceptedUntilReport: true}
+	stored := patchWith(map[string]any{"password": "Mistyped-Horse-1", "verify_connection": false})
+	storedAndVerified := patchWith(map[string]any{"password": "Somebody-Elses-1"})
+	assumedToExpire := func(m *mounttest.Mount) {
+		m.Put("policies/default", map[string]any{"password_max_age": "20d"})
+		m.Advance(20*account.Day - time.Hour)
+		m.Check()
+	}
+	rejectedAfterItsDate := []mountStep{statedToExpireIn(time.Minute), checkNow, wait(2 * time.Minute), rejectNext(1), checkNow}
+
+	testServing(t, map[string]servingCase{
+		"expired":                    {"domain", usual, []mountStep{expireInOracle, checkNow}, true},
+		"must change":                {"domain", usual, []mountStep{demandChange, checkNow}, true},
+		"replaced":                   {"domain", usual, []mountStep{setByOthers, checkNow}, true},
+		"replaced, new password":     {"domain", usual, []mountStep{setByOthers, checkNow, stored}, false},
+		"replaced without directory": {"", usual, []mountStep{setByOthers, checkNow}, false},
+		"expired, but accepted":      {"domain", acceptsEnded, []mountStep{expireInOracle, checkNow}, false},
+		"must change, but accepted":  {"domain", acceptsEnded, []mountStep{demandChange, checkNow}, false},
+
+		"expired, and lookups fail":     {"domain", usual, []mountStep{expireInOracle, checkNow, domainFails, checkNow, wait(5 * time.Hour)}, true},
+		"must change, and lookups fail": {"domain", usual, []mountStep{demandChange, checkNow, domainFails, checkNow, wait(5 * time.Hour)}, true},
+		"the last answer is about the previous password": {
+			"domain",
+			usual,
+			[]mountStep{demandChange, checkNow, domainFails, wait(time.Minute), setByOthers, storedAndVerified, domainRecovers, rejectNext(1), domainFails, checkNow},
+			false,
+		},
+
+		"set back":                   {"domain", usual, []mountStep{setByOthers, failLogins(1), checkNow, setBack, checkNow}, false},
+		"set back after two logins":  {"domain", usual, []mountStep{pollEachMinute, setByOthers, wait(3 * time.Hour), setBack, wait(2 * time.Minute)}, false},
+		"set back during an outage":  {"domain", usual, []mountStep{setByOthers, checkNow, domainFails, checkNow, setBack, domainRecovers, checkNow}, false},
+		"set again after its expiry": {"domain", usual, []mountStep{expireInOracle, checkNow, setBack, checkNow}, false},
+
+		"rejected after its date":        {"", usual, rejectedAfterItsDate, true},
+		"accepted after its date":        {"", usual, []mountStep{statedToExpireIn(-time.Hour), checkNow, rejectNext(1), checkNow}, false},
+		"rejected after an assumed date": {"", usual, []mountStep{assumedToExpire, rejectNext(1), wait(time.Hour), checkNow}, false},
+
+		"one 401":                    {"domain", usual, []mountStep{rejectNext(1), checkNow}, false},
+		"a 401 and a failed release": {"domain", usual, []mountStep{rejectNext(2), checkNow, releaseNow}, false},
+	})
+}
+
+// The domain may belong to another pod, whose user of the same name somebody has deactivated.
+func TestDomainThatShowsNoLoginCountsOnlyAfterARejection(t *testing.T) {
+	t.Parallel()
+	otherUsers := oraclesim.Switches{DomainNotLoginStore: true}
+	showsInactive := func(m *mounttest.Mount) {
+		m.Hook = func(c *mounttest.Call) {
+			c.Do()
+			c.LookUp.Status.Active = oracle.No
+		}
+		m.Client.SetHook(m.Hook)
+	}
+
+	testServing(t, map[string]servingCase{
+		"accepted so far": {"domain", otherUsers, []mountStep{showsInactive, checkNow}, false},
+		"rejected":        {"domain", otherUsers, []mountStep{rejectNext(1), checkNow, showsInactive, checkNow}, true},
+	})
+}
+
+func TestLaterPasswordDateAllowsOneLoginButNotTheSpareAttempt(t *testing.T) {
+	t.Parallel()
+	for failedBefore, wantLogins := range []int{1, 1, 0} {
+		mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+			m.AddDirectories("domain")
+			pollEachMinute(m)
+			expireInOracle(m)
+			m.FailLogins(mounttest.User, failedBefore)
+			m.Check()
+			m.Advance(10 * time.Minute)
+			m.Sim.Pod().ResetLogs()
+
+			setByOthers(m)
+			m.Advance(30 * time.Minute)
+
+			if got := m.Logins(); got != wantLogins {
+				t.Errorf("after %d failed logins of an application: got %d logins, want %d", failedBefore, got, wantLogins)
+			}
+			m.Patch("integrations/gl", map[string]any{"password": "Somebody-Elses-1"})
+			wantWithheld(m, false)
+		})
+	}
+}
+
+func TestMistypedNewPasswordLeavesALoginForTheRightOne(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		m.AddDirectories("domain")
+		expireInOracle(m)
+		m.Check()
+		m.Advance(time.Minute)
+		setByOthers(m)
+
+		m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Mistyped-Horse-1"})
+		m.Check()
+
+		m.Patch("integrations/gl", map[string]any{"password": "Somebody-Elses-1"})
+	})
+}
+
+func TestConfirmedPasswordIsServedWhileItsLoginHangs(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		m.AddDirectories("domain")
+		m.Advance(time.Minute)
+		rotateNow(m)
+		m.Advance(time.Hour)
+
+		m.Client.Hang(mounttest.CallLogin)
+		go m.StatusOf(logical.UpdateOperation, "rotate/gl", map[string]any{"force": true})
+
+		for second := range 60 {
+			m.Advance(time.Second)
+			if !m.OracleAccepts(m.Read("creds/gl")) {
+				t.Fatalf("after %d seconds, Oracle rejects the served password", second+1)
+			}
+		}
+	})
+}
+
+func TestCurrentAccountOfAPairIsWithheldWhileTheStandbyRotates(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{PasswordDelay: 30 * time.Second}, func(m *mounttest.Mount) {
+		m.AddDirectories("domain")
+		m.Patch("integrations/gl", map[string]any{"standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword})
+		m.Advance(time.Minute)
+		m.Check()
+
+		rotateNow(m)
+		mounttest.AssertFields(t, "the status", m.Read("status/gl"), map[string]any{"rotation_phase": "unverified"})
+		wantWithheld(m, false)
+
+		lockUser(m)
+		m.Check()
+		wantWithheld(m, true)
+	})
 }
 
 // wantWithheld checks whether plain reads get the password. A read with watch=true must always get it.

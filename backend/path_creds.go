@@ -270,7 +270,9 @@ func withheldError(name string, reason account.WithholdReason) error {
 	case account.WithheldForLock:
 		cause = "the user is locked or inactive"
 	case account.WithheldAfterUnlock:
-		cause = "the user was just unlocked or activated, and Oracle may still reject logins"
+		cause = "the user was just unlocked, and Oracle may still reject logins"
+	case account.WithheldForRotation:
+		cause = "a rotation has replaced it, and no login has verified the new password yet"
 	case account.WithheldAsEnded:
 		cause = "Oracle rejects it, and it has expired, must be changed or was replaced"
 	case account.WithheldForAge:

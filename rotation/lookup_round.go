@@ -200,12 +200,34 @@ func (r *lookupRound) searchAndScheduleChecks(ctx context.Context, b batch) orac
 		// limiter for its requests to the domain, which cover both accounts of a pair.
 		accounts := r.accountsToLookUp(i.Name, since)
 		for _, s := range accounts {
-			if s.Integration.Account() == i.Account() && r.scheduleCheckIfChanged(ctx, s, status) {
+			if s.Integration.Account() != i.Account() {
+				continue
+			}
+			r.confirmLastingBlock(ctx, s, status)
+			if r.scheduleCheckIfChanged(ctx, s, status) {
 				r.pace.reserveAndWait(ctx, checkRequests*len(accounts))
 			}
 		}
 	}
 	return search.UserSearchResult
+}
+
+// confirmLastingBlock stores the time of status, if it shows the same lock or deactivation as a report that is getting old.
+func (r *lookupRound) confirmLastingBlock(ctx context.Context, s account.Snapshot, status oracle.UserStatus) {
+	now := clock.Now()
+	if !s.BlockNeedsConfirmation(now) {
+		return
+	}
+	if _, changed := s.ChangeSinceCheck(status, false); changed {
+		return
+	}
+
+	err := r.engine.verifier.lockAndUpdateLedger(ctx, s.Integration.Account(), func(l lockout.Ledger) lockout.Ledger {
+		return l.WithReportConfirmed(now)
+	})
+	if err != nil {
+		r.noteUnanswered(s.Integration) // the next round tries again
+	}
 }
 
 // scheduleCheckIfChanged makes a check due if status shows a new change, and reports whether it did.

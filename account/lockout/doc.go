@@ -35,8 +35,10 @@
 //     (DenyUnlockedWaiting). One login follows that delay, without waiting for the hold.
 //  9. Oracle refused the stored password, and the hold that this started has not ended. No hold stops a rotation that is settling.
 //
-// There is one exception to cases 6, 7 and 9. After an operator has written a new password that Oracle has not just refused, the
-// engine may try it once on the operators' budget, after any delay of case 8. A rotation that is settling may not.
+// There is one exception to cases 6, 7 and 9. If the stored password may work now, the engine may try it once on the operators' budget,
+// after any delay of case 8. A rotation that is settling may not. The password may work after an operator has written one that Oracle has
+// not just refused. It may also work if the directory shows a later password date, which counts only while more than the spare attempt is
+// left.
 //
 // The engine's retry after a fault that may be short is also denied if it could be the last login of the budget (DenyHeldForPerson).
 //

@@ -15,6 +15,24 @@ func (l Ledger) FreshStatus() (status oracle.UserStatus, fresh bool) {
 	return l.Observation.Status, true
 }
 
+// WithOutdatedReportAsFresh returns the ledger as if the directory's last report were up to date. It is for deciding what readers get, and
+// never for a login of the engine. The ledger must have a report, and the result must not be stored.
+func (l Ledger) WithOutdatedReportAsFresh() Ledger {
+	report := *l.Observation
+	report.LedgerRevision = l.Revision
+	l.Observation = &report
+	return l
+}
+
+// recentReportAge is how long a report of a lock or a deactivation keeps a password from readers if nothing confirms it. It is fixed,
+// because UnlockDelay may be shorter than the time between two reports.
+const recentReportAge = time.Hour
+
+// ReportIsRecent reports whether the directory's last report, even an outdated one, is at most an hour old.
+func (l Ledger) ReportIsRecent(now time.Time) bool {
+	return l.Observation != nil && now.Sub(l.Observation.ObservedAt).Abs() <= recentReportAge
+}
+
 // ObservedDenial denies a login if the directory shows that the account is locked or one failure away from a lock.
 func (l Ledger) ObservedDenial() Denial {
 	if status, fresh := l.FreshStatus(); fresh && status.Locked == oracle.Yes {

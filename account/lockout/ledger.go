@@ -15,8 +15,8 @@ type Ledger struct {
 	// PingFirst is set after an unanswered request. The next attempt then starts with a request without the password.
 	PingFirst bool `json:"knock,omitempty"`
 
-	// MayTryNewPassword is set if an operator wrote a password during a hold. One scheduled check may try that password, and the login counts
-	// against OperatorLoginBudget.
+	// MayTryNewPassword is set if an operator wrote a password during a hold, or if the directory showed a later password date after a
+	// refusal. One scheduled check may then try the stored password, and the login counts against OperatorLoginBudget.
 	MayTryNewPassword bool `json:"new_password,omitempty"`
 	// RejectedPasswords are the passwords that were refused since the last accepted login or unlock.
 	RejectedPasswords []RejectedPassword `json:"rejections,omitempty"`
@@ -47,8 +47,8 @@ type Ledger struct {
 	// UnblockedAt is when a block on logins last ended: the user was unlocked or reactivated, or an operator released the hold. The next
 	// login with the stored password resets UnblockedAt to zero.
 	UnblockedAt time.Time `json:"lifted,omitzero"`
-	// ManualUnlockAt is when a directory showed that a person had unlocked or activated the user. Unlike UnblockedAt, it is not set by a
-	// release or by a lock that ends by time, and it stays until a login is accepted.
+	// ManualUnlockAt is when a directory showed that a person had just unlocked the user. Unlike UnblockedAt, it is not set by a release, a
+	// reactivation or a lock that ends by time, and it stays until a login is accepted.
 	ManualUnlockAt time.Time `json:"unlocked_by_person,omitzero"`
 	// RefusedAfterUnlockDelay is set if Oracle still refused a login UnlockDelay after an unlock, which suggests that its API needs longer
 	// to catch up.

@@ -26,7 +26,7 @@ type Observation struct {
 }
 
 // WithObservation records a directory's report about the user. If the directory is known to count this user's failed logins, the charges
-// that exceed its count may be dropped. A report that the password has changed does not by itself drop any charge.
+// that exceed its count may be dropped. A report that the password has changed drops no charge, but may allow one login.
 func (l Ledger) WithObservation(report Observation, limits Limits, now time.Time) Ledger {
 	// The report may be outdated already if a login or write overlapped the lookup, or if a login may still arrive.
 	if report.LedgerRevision != l.Revision || l.inFlight(now) {
@@ -46,9 +46,24 @@ func (l Ledger) WithObservation(report Observation, limits Limits, now time.Time
 		report.RulesFromEarlierLookup = report.Status.Rules != oracle.PasswordAndLockRules{}
 	}
 
+	// Somebody may have set the refused password again. More often they have set a new one, and need the spare attempt to store it.
+	setAgain := !l.holdStart().IsZero() && report.showsLaterPasswordDate(l.Observation)
 	report.PriorChargeCount = len(l.Charges)
 	l.Observation = &report
+	if setAgain && !l.AtSpareAttempt() {
+		l.MayTryNewPassword = true
+	}
 	return l
+}
+
+// showsLaterPasswordDate reports whether the password was set between the previous report and o, while an integration stored the same
+// password. The lookup of a write that brings another password does not count, and neither does a change by the engine itself.
+func (o Observation) showsLaterPasswordDate(previous *Observation) bool {
+	if previous == nil || previous.CredentialVersion == 0 || previous.Status.PasswordSetAt.IsZero() {
+		return false
+	}
+	samePassword := o.IntegrationID == previous.IntegrationID && o.CredentialVersion == previous.CredentialVersion
+	return samePassword && o.Status.PasswordSetAt.After(previous.Status.PasswordSetAt)
 }
 
 // withLockStatus notes a lock or an unlock that a new report shows, and drops the charges that Oracle no longer counts.
@@ -75,7 +90,7 @@ func (l Ledger) withLockStatus(status oracle.UserStatus, limits Limits, now time
 		}
 
 	case l.SeenLocked: // The account was unlocked, so one login follows after UnlockDelay.
-		if !l.lockMayHaveTimedOut(now) {
+		if l.justUnlockedByPerson(now) {
 			l.ManualUnlockAt = now
 		}
 		l.SeenLocked = false
@@ -113,7 +128,6 @@ func (l Ledger) withActiveStatus(active oracle.Tristate, now time.Time) Ledger {
 
 	case active == oracle.Yes && l.SeenInactive: // A reactivation allows a retry, but Oracle's count stays.
 		l.SeenInactive = false
-		l.ManualUnlockAt = now
 		if l.UnblockedAt.IsZero() && !l.SeenLocked {
 			l.UnblockedAt = now
 		}
@@ -129,6 +143,16 @@ func (l Ledger) WithSeenBlock(status oracle.UserStatus) Ledger {
 	return l
 }
 
+// WithReportConfirmed returns the ledger after a round of lookups has shown the same as the directory's last report.
+func (l Ledger) WithReportConfirmed(now time.Time) Ledger {
+	if _, fresh := l.FreshStatus(); fresh {
+		report := *l.Observation
+		report.ObservedAt = now
+		l.Observation = &report
+	}
+	return l
+}
+
 // AfterFailedLookup returns the ledger after a failed directory lookup, with the directory's last report marked as outdated. SeenLocked and
 // SeenInactive are kept so that a later unlock is noticed.
 func (l Ledger) AfterFailedLookup() Ledger {
@@ -140,6 +164,12 @@ func (l Ledger) AfterFailedLookup() Ledger {
 
 // AfterPasswordSet marks the directory's last report as outdated, because the engine may have changed the password since.
 func (l Ledger) AfterPasswordSet() Ledger {
+	if l.Observation != nil { // detach the report from the stored password, so that a later date is not taken for somebody else's change
+		report := *l.Observation
+		report.CredentialVersion = 0
+		l.Observation = &report
+	}
+
 	l.Revision++
 	return l
 }

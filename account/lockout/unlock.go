@@ -51,28 +51,30 @@ func lockDuration(status oracle.UserStatus) time.Duration {
 	return *status.Rules.LockDuration
 }
 
-// lockMayHaveTimedOut reports whether the lock in the directory's last report, even an outdated one, may have ended by itself by now. If
-// not, only a person can have ended it.
-func (l Ledger) lockMayHaveTimedOut(now time.Time) bool {
+// justUnlockedByPerson reports whether only a person can have ended the lock that the engine has seen, and has done so within the last hour.
+// It is false if the lock in the directory's last report, even an outdated one, may have ended by itself or long ago.
+func (l Ledger) justUnlockedByPerson(now time.Time) bool {
 	if l.Observation == nil || l.Observation.Status.Locked != oracle.Yes {
-		return false // only a round of lookups has seen the lock, moments ago
+		return true // only a round of lookups has seen the lock, moments ago
+	}
+	if !l.ReportIsRecent(now) {
+		return false
 	}
 
 	status := l.Observation.Status
 	duration := lockDuration(status)
 	if duration == 0 {
-		return false
+		return true
 	}
 	if status.Rules == (oracle.PasswordAndLockRules{}) {
 		duration = shortestLock
 	}
 
 	const clockSkew = time.Minute
-	return !now.Before(cmp.Or(status.LockedSince, l.Observation.ObservedAt).Add(duration - clockSkew))
+	return now.Before(cmp.Or(status.LockedSince, l.Observation.ObservedAt).Add(duration - clockSkew))
 }
 
-// WaitsAfterManualUnlock reports whether a person has unlocked or activated the user less than UnlockDelay ago, and no login was accepted
-// since.
+// WaitsAfterManualUnlock reports whether a person has unlocked the user less than UnlockDelay ago, and no login was accepted since.
 func (l Ledger) WaitsAfterManualUnlock(limits Limits, now time.Time) bool {
 	return !l.ManualUnlockAt.IsZero() && now.Before(l.ManualUnlockAt.Add(limits.UnlockDelay))
 }
