@@ -18,6 +18,13 @@
 
 vault {
   address = "https://vault.example.com:8200"
+
+  # The engine refuses a read for as long as the user is locked. By default, Vault Agent gives up after 12 retries, or about five
+  # minutes, and then fetches all its other secrets again. No value means "for ever" (0 means 12, and -1 means none), but this one
+  # lasts almost two years, because the pause between retries grows to a minute.
+  retry {
+    num_retries = 1000000
+  }
 }
 
 auto_auth {

@@ -5,6 +5,12 @@
 
 vault {
   address = "https://vault.example.com:8200"
+
+  # Keep this block, or a locked user can put the password into your log. By default, Vault Agent gives up after 12 retries and restarts
+  # its templates. From then on, versions before 2.2.3 print every secret that they render. agent.hcl explains the number.
+  retry {
+    num_retries = 1000000
+  }
 }
 
 auto_auth {

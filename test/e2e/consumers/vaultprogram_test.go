@@ -76,6 +76,9 @@ func (p *vaultProgram) example(server *vaultdev.Server, path string, replace ...
 	return p.writeFile(filepath.Base(path), text)
 }
 
+// logPath returns the path of the file that has the program's standard output and standard error.
+func (p *vaultProgram) logPath() string { return filepath.Join(p.dir, "log") }
+
 // start runs the program until the test ends. Its log must contain no password and no panic.
 func (p *vaultProgram) start(kind string, configs ...string) {
 	p.T.Helper()
@@ -86,7 +89,7 @@ func (p *vaultProgram) start(kind string, configs ...string) {
 		args = append(args, "-config="+config)
 	}
 
-	log, err := os.Create(filepath.Join(p.dir, "log"))
+	log, err := os.Create(p.logPath())
 	e2etest.MustDo(p.T, err)
 	cmd := exec.Command(binary, args...)
 
