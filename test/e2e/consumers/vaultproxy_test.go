@@ -8,10 +8,13 @@ import (
 	"io"
 	"net/http"
 	"testing"
+	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/ports"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 	"vault-plugin-secrets-oracle-financials/test/e2e/e2etest"
+	"vault-plugin-secrets-oracle-financials/test/vaultdev"
 )
 
 // proxied is a response from Vault Proxy.
@@ -21,6 +24,8 @@ type proxied struct {
 	Data   struct {
 		Username string `json:"username"`
 		Password string `json:"password"`
+
+		Code usererror.Code `json:"code"` // only with the status 400
 	} `json:"data"`
 }
 
@@ -39,12 +44,28 @@ func (p *vaultProgram) viaProxy(address, method, path, token string) (got proxie
 	defer response.Body.Close()
 	raw, err := io.ReadAll(response.Body)
 	e2etest.MustDo(p.T, err)
-	if response.StatusCode == http.StatusOK {
+	if response.StatusCode == http.StatusOK || response.StatusCode == http.StatusBadRequest {
 		e2etest.MustDo(p.T, json.Unmarshal(raw, &got))
 	}
 
 	got.status, got.cache = response.StatusCode, response.Header.Get("X-Cache")
 	return got, nil
+}
+
+// startProxy runs the example for Vault Proxy with the pairs in replace, and waits until it serves the password of "gl".
+func (p *vaultProgram) startProxy(server *vaultdev.Server, replace ...string) (address string) {
+	p.T.Helper()
+	port, err := ports.Reserve()
+	e2etest.MustDo(p.T, err)
+	p.T.Cleanup(port.Close)
+	address = port.Address()
+
+	p.start("proxy", p.example(server, "vault-proxy/proxy.hcl", append(replace, "127.0.0.1:8100", address)...))
+	e2etest.Await(p.T, "the proxy to have logged in", func() bool {
+		got, err := p.viaProxy(address, http.MethodGet, p.Path+"/creds/gl", "")
+		return err == nil && got.status == http.StatusOK
+	})
+	return address
 }
 
 // Vault Proxy caches responses with a lease or a token and, with cache_static_secrets, those of kv mounts. The engine's responses
@@ -56,11 +77,7 @@ func TestVaultProxyServesNoOldCredential(t *testing.T) {
 	m, pod := e2etest.NewMount(t, server, ""), e2etest.StartRotatingPod(t, oraclesim.Switches{})
 	r := m.AddRotating(pod, "gl", e2etest.AsPair)
 	p := newVaultProgram(m)
-	port, err := ports.Reserve()
-	e2etest.MustDo(t, err)
-	t.Cleanup(port.Close)
-	address := port.Address()
-	p.start("proxy", p.example(server, "vault-proxy/proxy.hcl", "127.0.0.1:8100", address, "cache {}", "cache { cache_static_secrets = true }"))
+	address := p.startProxy(server, "cache {}", "cache { cache_static_secrets = true }")
 	read := func(path string) proxied {
 		got, err := p.viaProxy(address, http.MethodGet, m.Path+"/"+path, "")
 		e2etest.MustDo(t, err)
@@ -69,10 +86,6 @@ func TestVaultProxyServesNoOldCredential(t *testing.T) {
 		}
 		return got
 	}
-	e2etest.Await(t, "the proxy to have logged in", func() bool {
-		got, err := p.viaProxy(address, http.MethodGet, m.Path+"/creds/gl", "")
-		return err == nil && got.status == http.StatusOK
-	})
 	for n := range 5 {
 		read("connector/gl")
 		before := read("creds/gl")
@@ -97,6 +110,30 @@ func TestVaultProxyServesNoOldCredential(t *testing.T) {
 		e2etest.MustDo(t, err)
 		if got.status != http.StatusOK || got.cache != want {
 			t.Errorf("%s over the proxy is status %d, cache %q, want %s", made, got.status, got.cache, want)
+		}
+	}
+}
+
+// Vault Proxy repeats a request for a minute if the status is 5xx, and then hides the engine's answer behind a 500.
+func TestVaultProxyPassesRefusalOnAtOnce(t *testing.T) {
+	t.Parallel()
+	const limit = 20 * time.Second // far below that minute, and enough for a busy machine
+	m, pod, _ := newLockableMount(t)
+	p := newVaultProgram(m)
+	address := p.startProxy(e2etest.SharedVault(t))
+	lockUser(m, pod)
+
+	for _, path := range []string{"creds/gl", "connector/gl"} {
+		began := time.Now()
+		got, err := p.viaProxy(address, http.MethodGet, m.Path+"/"+path, "")
+		e2etest.MustDo(t, err)
+		took := time.Since(began)
+
+		if got.status != http.StatusBadRequest || got.Data.Code != usererror.PasswordWithheld {
+			t.Errorf("%s: got status %d and code %q, want 400 and %q", path, got.status, got.Data.Code, usererror.PasswordWithheld)
+		}
+		if took > limit {
+			t.Errorf("%s: got the answer after %s, want it within %s", path, took, limit)
 		}
 	}
 }
