@@ -23,7 +23,7 @@ import (
 var record = flag.Bool("record", false, "replace the answers in testdata with those of this checkout")
 
 // recording has the requests of the last release, and its answers. test/README.md says how to change it.
-const recording = "testdata/3edc23f3.jsonl"
+const recording = "testdata/06c56471.jsonl"
 
 // clientSecret is the secret of the applications that request their own tokens.
 const clientSecret = "idcscs-first-0a1b"
@@ -35,39 +35,6 @@ type exchange struct {
 	Data      json.RawMessage   `json:"data,omitempty"`
 	Status    int               `json:"status"`
 	Fields    []string          `json:"fields,omitempty"` // name:type, nested ones too
-}
-
-// confirmations maps the lines of the recording that are refused on purpose to the field that the changelog tells users to add.
-func confirmations() map[int]string {
-	fields := map[int]string{}
-	for _, line := range []int{485, 488, 492, 495, 499, 502, 529, 620, 621, 626, 627, 635, 639, 657, 660, 663, 669, 672, 675, 679} {
-		fields[line] = "force"
-	}
-	return fields
-}
-
-// changedStatuses maps the lines of the recording whose status has changed on purpose, and that no field restores, to their status now.
-func changedStatuses() map[int]int {
-	statuses := map[int]int{173: http.StatusOK} // deleting config warns that it keeps the hosts
-	for _, keptPassword := range []int{143, 144, 396, 397, 562, 609, 610, 615, 616} {
-		statuses[keptPassword] = http.StatusBadRequest
-	}
-	return statuses
-}
-
-// confirmed returns the request with the field set to true.
-func (e exchange) confirmed(t *testing.T, field string) exchange {
-	t.Helper()
-	data := map[string]any{}
-	if e.Data != nil {
-		must(t, json.Unmarshal(e.Data, &data))
-	}
-	data[field] = true
-
-	var err error
-	e.Data, err = json.Marshal(data)
-	must(t, err)
-	return e
 }
 
 func TestReleasedAnswersStillHold(t *testing.T) {
@@ -83,16 +50,7 @@ func TestReleasedAnswersStillHold(t *testing.T) {
 		if want.Path == "history/gl" { // the recorded writes change nothing, and only a change makes an event
 			send(exchange{Operation: logical.PatchOperation, Path: "integrations/gl", Data: json.RawMessage(`{"timeout":29}`)})
 		}
-		if status, changed := changedStatuses()[i+1]; changed {
-			want.Status, want.Fields = status, nil
-		}
 		got := send(want)
-		if field, refused := confirmations()[i+1]; refused {
-			if got.Status != http.StatusBadRequest {
-				t.Errorf("line %d, %s %s %s: status = %d without %s, want 400", i+1, want.Operation, want.Path, want.Data, got.Status, field)
-			}
-			got = send(want.confirmed(t, field))
-		}
 		must(t, json.NewEncoder(&recorded).Encode(got))
 		if *record {
 			continue
@@ -117,7 +75,7 @@ func start(t *testing.T) func(exchange) exchange {
 	t.Helper()
 	const password = "Correct-Horse-9"
 	names := []string{"ADMIN", "ADMIN_2", "ADMIN_3", "ADMIN_4", "API_GL", "API_A", "API_B", "API_C", "API_D", "API_E", "API_F", "API_TOKEN"}
-	for i := range 35 {
+	for i := range 46 {
 		names = append(names, fmt.Sprint("API_", i+1))
 	}
 	var users []oraclesim.User
@@ -141,10 +99,14 @@ func start(t *testing.T) func(exchange) exchange {
 	gatewayURL, gatewayCA := gateway(t)
 	values := strings.NewReplacer("$POD", sim.URL(), "$ALIAS", strings.Replace(sim.URL(), "localhost", "127.0.0.1", 1), "$DOMAIN", sim.DomainURL(),
 		"$CA", strings.ReplaceAll(string(sim.CACertPEM()), "\n", `\n`), "$PASSWORD", password, "$SCOPE", scope,
-		"$BARE_ALIAS", strings.Replace(sim.URL(), "https://localhost", "127.0.0.1", 1),
+		"$BARE_POD", sim.HostPort(), "$BARE_ALIAS", strings.Replace(sim.URL(), "https://localhost", "127.0.0.1", 1),
 		"$OTHER_DOMAIN", strings.Replace(sim.DomainURL(), "localhost", "127.0.0.1", 1), "$CLIENT_SECRET", clientSecret,
 		"$GATEWAY_URL", gatewayURL, "$GATEWAY_CA", strings.ReplaceAll(string(gatewayCA), "\n", `\n`))
 	return func(e exchange) exchange {
+		if e.Path == "check/locked" { // no request can make Oracle lock a user, or end its password
+			must(t, errors.Join(sim.Pod().Lock("API_44"), sim.Pod().Lock("API_45"), sim.Pod().Expire("API_46")))
+		}
+
 		req := &logical.Request{Operation: e.Operation, Path: e.Path, Storage: config.StorageView, MountPoint: "oracle-financials/"}
 		if e.Data != nil {
 			must(t, json.Unmarshal([]byte(values.Replace(string(e.Data))), &req.Data))
