@@ -2,6 +2,7 @@ package store_test
 
 import (
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -540,6 +541,131 @@ func checkDateOfDirectorySecret(t *testing.T, file string) {
 	}
 }
 
+// In these mounts, vendor and vendorlocked are watched, and an administrator has locked the second.
+func TestReleasedWatchedUsersSurviveUpgrade(t *testing.T) {
+	t.Parallel()
+	forReleasesSince(t, "06c56471", checkWatchedUsers)
+}
+
+func checkWatchedUsers(t *testing.T, file string) {
+	t.Helper()
+	m, _ := openGolden(t, file)
+
+	for name, reason := range map[string]string{"vendor": "watched", "vendorlocked": "account_locked"} {
+		mounttest.AssertFields(t, name+" is opened", m.Read("status/"+name), map[string]any{"access": "none", "reason": reason})
+		// The new simulator has no lock.
+		mounttest.AssertFields(t, name+" is checked", m.Put("check/"+name, nil).Data, map[string]any{"access": "none", "reason": "watched"})
+		m.RefusedAs(usererror.NoPassword, logical.ReadOperation, "creds/"+name, nil)
+
+		if logins := m.Sim.Pod().Logins("API_" + name); len(logins) > 0 {
+			t.Errorf("got %d logins of %s, want none", len(logins), name)
+		}
+	}
+}
+
+// In these mounts, loginonly and handedover have modules=none. The second was watched until it got its password.
+func TestReleasedUsersWithoutModulesSurviveUpgrade(t *testing.T) {
+	t.Parallel()
+	forReleasesSince(t, "06c56471", checkUsersWithoutModules)
+}
+
+func checkUsersWithoutModules(t *testing.T, file string) {
+	t.Helper()
+	m, _ := openGolden(t, file)
+
+	for name, autoRotate := range map[string]bool{"loginonly": true, "handedover": false} {
+		mounttest.Must(t, m.Sim.Pod().SetPrivilege("API_"+name, "GL", oraclesim.AccessDenied))
+
+		want := map[string]any{"state": "ok", "reason": "login_only", "access": "password"}
+		mounttest.AssertFields(t, name+" is opened", m.Read("status/"+name), want)
+		mounttest.AssertFields(t, name+" is checked", m.Put("check/"+name, nil).Data, want)
+		mounttest.AssertFields(t, name, m.Read("integrations/"+name), map[string]any{"modules": []string{"none"}, "auto_rotate": autoRotate})
+		mounttest.AssertFields(t, name+" is read", m.Read("creds/"+name), map[string]any{"password": mounttest.Password})
+	}
+}
+
+// In these mounts, the reads of proved and late have been recorded for 40 days. Applications have read tokens of proved throughout, and
+// retire/ has then removed its password. The first token of late was read ten days ago.
+func TestReleasedTimesOfTokenReadsSurviveUpgrade(t *testing.T) {
+	t.Parallel()
+	forReleasesSince(t, "06c56471", checkTimesOfTokenReads)
+}
+
+func checkTimesOfTokenReads(t *testing.T, file string) {
+	t.Helper()
+	m, _ := openGolden(t, file)
+	trustStoredCertificates(m)
+
+	for name, proved := range map[string]any{"proved": true, "late": nil} {
+		// A check rewrites the stored reads, so they must survive that and a restart too.
+		opened := m.Read("status/" + name)
+		m.Put("check/"+name, nil)
+		m.Restart()
+
+		want := map[string]any{"token_move_proved": proved}
+		mounttest.AssertFields(t, name+" is opened", opened, want)
+		mounttest.AssertFields(t, name+" is rewritten", m.Read("status/"+name), want)
+	}
+
+	invalidate := map[string]any{"invalidate": true, "dry_run": true}
+	m.Put("retire/proved", invalidate)
+	m.RefusedAs(usererror.PasswordNeeded, logical.UpdateOperation, "retire/late", invalidate)
+}
+
+// In these mounts, the identity domain has shown why Oracle would reject four passwords. The user of locked is locked, and that of inactive
+// is deactivated. A person has unlocked the user of unlocked a few minutes ago. The password of elsewhere was replaced in Oracle, and a
+// login with the stored one has failed.
+func TestReleasedWithheldPasswordsSurviveUpgrade(t *testing.T) {
+	t.Parallel()
+	forReleasesSince(t, "06c56471", checkWithheldPasswords)
+}
+
+func checkWithheldPasswords(t *testing.T, file string) {
+	t.Helper()
+	m, written := openGolden(t, file)
+	pod := m.Sim.Pod()
+	mounttest.Must(t, pod.Lock("API_LOCKED"))
+	mounttest.Must(t, pod.Disable("API_INACTIVE"))
+	mounttest.Must(t, pod.SetPassword("API_ELSEWHERE", written.Live["API_ELSEWHERE"]))
+
+	for name, reason := range map[string]account.Reason{
+		"locked":    account.ReasonLocked,
+		"inactive":  account.ReasonInactive,
+		"unlocked":  account.ReasonUnlockedWaiting,
+		"elsewhere": account.ReasonSetElsewhere,
+	} {
+		wantWithheld := func(when string, status map[string]any) {
+			t.Helper()
+			mounttest.AssertFields(t, name+" is "+when, status, map[string]any{"reason": reason, "held": true})
+			if code, _ := m.StatusOf(logical.ReadOperation, "creds/"+name, nil); code == http.StatusOK {
+				t.Errorf("%s is %s: got its password, want a refusal", name, when)
+			}
+		}
+
+		wantWithheld("opened", m.Read("status/"+name))
+		wantWithheld("checked", m.Put("check/"+name, nil).Data)
+
+		byPerson := m.ReadWith("creds/"+name, map[string]any{"watch": true})
+		mounttest.AssertFields(t, name+" is read with watch", byPerson, map[string]any{"password": mounttest.Password})
+		if logins := pod.Logins("API_" + name); len(logins) > 0 {
+			t.Errorf("got %d logins of %s, want none", len(logins), name)
+		}
+	}
+}
+
+// In these mounts, the password of the directory undated was stored without its date 40 days ago.
+func TestReleasedUndatedDirectorySurvivesUpgrade(t *testing.T) {
+	t.Parallel()
+	forReleasesSince(t, "06c56471", checkUndatedDirectory)
+}
+
+func checkUndatedDirectory(t *testing.T, file string) {
+	t.Helper()
+	m, _ := openGolden(t, file)
+
+	mounttest.AssertFields(t, "undated", m.Read("directories/undated"), map[string]any{"severity": "warning", "reason": "expiry_unknown"})
+}
+
 // TestReleasedMountOpensWhole checks that the report has every stored integration, and the audit record every stored event.
 func TestReleasedMountOpensWhole(t *testing.T) {
 	t.Parallel()
@@ -600,6 +726,7 @@ func forReleasesSince(t *testing.T, first string, check func(t *testing.T, file 
 	t.Helper()
 	commits := []string{
 		"511a03e", "6d67d466", "d24cafb7", "26a7c401", "7e167ad5", "a6eb7c19", "093c1865", "ad3cd29c", "a4e61278", "2d1faaf9", "3edc23f3",
+		"06c56471",
 	}
 	for _, commit := range commits[slices.Index(commits, first):] {
 		t.Run(commit, func(t *testing.T) {
