@@ -2,6 +2,7 @@ package notify_test
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/notify"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
+	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 // troubledEstate returns the problems of which the agent of commit 26a7c401 has told a receiver at start, in testdata. That agent sent a
@@ -254,6 +256,36 @@ func oldDirectory() estate.Directory {
 	}
 }
 
+// watchedProblems returns the statuses of which the agent of commit 06c56471 has told besides those of 3edc23f3's. They are all of watched
+// users, on a pod of their own. It also told of undatedDirectory.
+func watchedProblems() (statuses []estate.Status) {
+	add := func(prefix string, n int, state account.State, change func(*estate.Status)) {
+		for _, s := range many(n, state, 2, watched, on("https://watched.example.com"), startingAt(-day), change) {
+			s.Name = prefix + s.Name
+			statuses = append(statuses, s)
+		}
+	}
+
+	add("vendor-barred-", 11, locked, func(s *estate.Status) { s.DirectoryView.LockReason = oracle.LockedByAdministrator })
+	add("vendor-locked-", 1, locked, func(s *estate.Status) { s.DirectoryView.LockReason = oracle.LockedByPassword })
+	add("vendor-failing-", 1, ok, warnsOf(account.ReasonForeignFailedLogins))
+	add("vendor-expiring-", 11, ok, expires(start.Add(25*day)))
+	return statuses
+}
+
+// undatedDirectory returns a fusion directory whose password was stored without its date.
+func undatedDirectory() estate.Directory {
+	return estate.Directory{
+		Mount:    "m",
+		Name:     "undated",
+		URL:      pod,
+		State:    account.DirectoryOK,
+		Severity: account.SeverityWarning,
+		Reason:   account.DirectoryReasonExpiryUnknown,
+		Message:  "What to do about undated.",
+	}
+}
+
 func storedUser(state account.State, seq int64) estate.Status {
 	return integration("stored", state, seq, on("https://fifth.example.com"), startingAt(-day))
 }
@@ -282,6 +314,7 @@ func TestStateOfTwoReceiversSendsNothingTwice(t *testing.T) {
 	// The check of stored finds the lock again, so its alert lasts.
 	lockedAgain := func(after time.Duration) []estate.Status { return append(clientProblems(after), storedUser(locked, 4)) }
 	withUnknown := func(after time.Duration) []estate.Status { return append(lockedAgain(after), unknownProblems()...) }
+	withWatched := func(after time.Duration) []estate.Status { return append(withUnknown(after), watchedProblems()...) }
 	for commit, stored := range map[string]struct {
 		problems    func(time.Duration) []estate.Status
 		deadline    *time.Time
@@ -293,6 +326,7 @@ func TestStateOfTwoReceiversSendsNothingTwice(t *testing.T) {
 		"a4e61278": {clientProblems, new(start.Add(storedDeadline)), nil},
 		"2d1faaf9": {lockedAgain, new(start.Add(storedDeadline)), nil},
 		"3edc23f3": {withUnknown, new(start.Add(storedDeadline)), []estate.Directory{oldDirectory()}},
+		"06c56471": {withWatched, new(start.Add(storedDeadline)), []estate.Directory{oldDirectory(), undatedDirectory()}},
 	} {
 		t.Run(commit, func(t *testing.T) {
 			t.Parallel()
@@ -317,7 +351,7 @@ func TestStateOf093c1865KeepsTheQuotationForTheEnd(t *testing.T) {
 
 func TestStateOfReleaseContinuesTheDeadline(t *testing.T) {
 	t.Parallel()
-	forEachStoredState(t, continueDeadline, "ad3cd29c", "a4e61278", "2d1faaf9", "3edc23f3")
+	forEachStoredState(t, continueDeadline, "ad3cd29c", "a4e61278", "2d1faaf9", "3edc23f3", "06c56471")
 }
 
 func continueDeadline(t *testing.T, o *office) {
@@ -349,7 +383,7 @@ func continueDeadline(t *testing.T, o *office) {
 
 func TestStateOfReleaseKeepsAnAssumedExpiry(t *testing.T) {
 	t.Parallel()
-	forEachStoredState(t, checkAssumedExpiry, "ad3cd29c", "a4e61278", "2d1faaf9", "3edc23f3")
+	forEachStoredState(t, checkAssumedExpiry, "ad3cd29c", "a4e61278", "2d1faaf9", "3edc23f3", "06c56471")
 }
 
 func checkAssumedExpiry(t *testing.T, o *office) {
@@ -363,7 +397,7 @@ func checkAssumedExpiry(t *testing.T, o *office) {
 
 func TestStateOfReleaseAnnouncesOnlyTheNextRejectedLogin(t *testing.T) {
 	t.Parallel()
-	forEachStoredState(t, checkRejectedLogins, "a4e61278", "2d1faaf9", "3edc23f3")
+	forEachStoredState(t, checkRejectedLogins, "a4e61278", "2d1faaf9", "3edc23f3", "06c56471")
 }
 
 func checkRejectedLogins(t *testing.T, o *office) {
@@ -388,7 +422,7 @@ func checkRejectedLogins(t *testing.T, o *office) {
 
 func TestStateOfReleaseRemindsOfOldSecretsAfterAMonth(t *testing.T) {
 	t.Parallel()
-	forEachStoredState(t, checkReminderOfOldSecrets, "a4e61278", "2d1faaf9", "3edc23f3")
+	forEachStoredState(t, checkReminderOfOldSecrets, "a4e61278", "2d1faaf9", "3edc23f3", "06c56471")
 }
 
 func checkReminderOfOldSecrets(t *testing.T, o *office) {
@@ -413,7 +447,7 @@ func checkReminderOfOldSecrets(t *testing.T, o *office) {
 // A critical alert waits three hours for a check, and one of them has passed in the stored state.
 func TestStateOfReleaseContinuesTheWaitForACheck(t *testing.T) {
 	t.Parallel()
-	forEachStoredState(t, continueWaitForCheck, "2d1faaf9", "3edc23f3")
+	forEachStoredState(t, continueWaitForCheck, "2d1faaf9", "3edc23f3", "06c56471")
 }
 
 func continueWaitForCheck(t *testing.T, o *office) {
@@ -435,10 +469,14 @@ func continueWaitForCheck(t *testing.T, o *office) {
 	}
 }
 
-// The agent of commit 3edc23f3 put the server into titles and IDs. Its reminders must stay in those threads.
-func TestStateOf3edc23f3RemindsOfUnknownExpiriesAndAnOldDirectory(t *testing.T) {
+// The agents of commit 3edc23f3 and later put the server into titles and IDs. Their reminders must stay in those threads.
+func TestStateOfReleaseRemindsOfUnknownExpiriesAndAnOldDirectory(t *testing.T) {
 	t.Parallel()
-	o := officeStoredBy(t, "3edc23f3")
+	forEachStoredState(t, checkRemindersOfUnknownExpiries, "3edc23f3", "06c56471")
+}
+
+func checkRemindersOfUnknownExpiries(t *testing.T, o *office) {
+	t.Helper()
 	titles := map[string]string{} // by ID
 	for _, m := range o.Take("admins") {
 		titles[m.ID] = m.Title
@@ -462,6 +500,37 @@ func TestStateOf3edc23f3RemindsOfUnknownExpiriesAndAnOldDirectory(t *testing.T) 
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestStateOf06c56471RemindsOfWatchedUsersAndAnUndatedDirectory(t *testing.T) {
+	t.Parallel()
+	o := officeStoredBy(t, "06c56471")
+	titles := map[string]string{} // by ID
+	for _, m := range o.Take("admins") {
+		titles[m.ID] = m.Title
+	}
+
+	mount := snapshotOf(watchedProblems()...).Mounts[0]
+	mount.Directories = []estate.Directory{undatedDirectory()}
+	firstDays := map[string]int{} // by the title of the thread
+	for after := day; after <= 15*day; after += day {
+		for _, m := range o.look(after, mount) {
+			if title := titles[m.Thread]; m.Kind != receiver.Resolved && firstDays[title] == 0 {
+				firstDays[title] = int(after / day)
+			}
+		}
+	}
+
+	want := map[string]int{
+		"m/vendor-failing-i000: foreign failed logins on watched.example.com":        1,
+		"m/vendor-locked-i000: locked on watched.example.com":                        1,
+		"m/watched.example.com: 11 watched users locked":                             1,
+		"m/watched.example.com: 11 passwords of watched users expire within 30 days": 11,
+		"m/directories/undated: expiry unknown on pod.example.com":                   14,
+	}
+	if !maps.Equal(firstDays, want) {
+		t.Errorf("got the first reminders on the days %v, want %v", firstDays, want)
 	}
 }
 
