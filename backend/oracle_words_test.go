@@ -154,3 +154,7 @@ func TestEchoedSecretIsNeitherShownNorStored(t *testing.T) {
 		}
 	}
 }
+
+func releaseGL(m *mounttest.Mount) string {
+	return said(m, logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"})
+}

@@ -163,8 +163,7 @@ func checkHasRotatablePassword(s account.Snapshot) error {
 	return nil
 }
 
-// checkNobodyHoldsPassword returns an error if the rotation would end a password that applications may still hold. The error has the whole
-// command, because an earlier agent's rotate cannot confirm.
+// checkNobodyHoldsPassword returns an error if the rotation would end a password that applications may still hold.
 func checkNobodyHoldsPassword(s account.Snapshot, now time.Time) error {
 	switch {
 	case s.RotationEndsCopies(now):

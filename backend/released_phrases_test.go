@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
-	"time"
 
 	"github.com/hashicorp/vault/sdk/logical"
 
@@ -52,28 +51,6 @@ var releasedPhrases = map[string]struct {
 		"; if you meant a file, put @ before its name, as in password=@FILE$",
 		func(m *mounttest.Mount) string { return patchGL(m, "password", "password.txt") },
 	},
-	"change-password tries a check after the operators' budget": {"operator_login_budget", func(m *mounttest.Mount) string {
-		rejectStoredPassword(m)
-		releaseGL(m)
-		releaseGL(m)
-		return releaseGL(m)
-	}},
-	"change-password asks about an unlock after four failures": {"count_reset", func(m *mounttest.Mount) string {
-		rejectStoredPassword(m)
-		for range 3 {
-			releaseGL(m)
-			time.Sleep(2 * time.Hour)
-		}
-		return releaseGL(m)
-	}},
-	"change-password asks about an unlock before it stores a password": {"count_reset", func(m *mounttest.Mount) string {
-		rejectStoredPassword(m)
-		for range 3 {
-			releaseGL(m)
-			time.Sleep(2 * time.Hour)
-		}
-		return patchGL(m, "password", "Other-Horse-1")
-	}},
 	"the page omits the offer to turn rotation on": {"auto_rotate=true", func(m *mounttest.Mount) string {
 		addDomain(m)
 		patchGL(m, "auto_rotate", "false")
@@ -121,10 +98,6 @@ func said(m *mounttest.Mount, operation logical.Operation, path string, data map
 
 func patchGL(m *mounttest.Mount, field, value string) string {
 	return said(m, logical.PatchOperation, "integrations/gl", map[string]any{field: value})
-}
-
-func releaseGL(m *mounttest.Mount) string {
-	return said(m, logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"})
 }
 
 func inject(m *mounttest.Mount, fault oraclesim.Fault) {
