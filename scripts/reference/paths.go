@@ -31,7 +31,8 @@ These rules apply to all paths:
 | responses | The status is 200, with the fields below in ` + "`data`" + ` and any ` + "`warnings`" + ` beside it. ` +
 	`If there are neither fields nor warnings, the status is 204. |
 | errors | The status is 400 for a mistake in the request, 403 if access is denied or disabled, 404 for an unknown name, ` +
-	`and 500 if Vault's storage fails. A read of a credential can also return 502 or 503 ([details](consumers.md#errors-from-vault)). ` +
+	`and 500 if Vault's storage fails. A read of a credential returns 400 for a withheld password too, and can also return 502 or 503 ` +
+	`([details](consumers.md#errors-from-vault)). ` +
 	`The text in ` + "`errors`" + ` says what to do. |
 | durations | Write a duration in seconds, or as ` + "`90s`, `24h` or `30d`" + `. Responses give durations in seconds. ` +
 	"The table of the `vault` command adds a unit, but only to fields whose names end in `period` or `ttl`." + ` |
