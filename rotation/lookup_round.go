@@ -203,7 +203,7 @@ func (r *lookupRound) searchAndScheduleChecks(ctx context.Context, b batch) orac
 			if s.Integration.Account() != i.Account() {
 				continue
 			}
-			r.confirmLastingBlock(ctx, s, status)
+			r.confirmLastingBlock(ctx, s, status, clock.Wall(search.sent))
 			if r.scheduleCheckIfChanged(ctx, s, status) {
 				r.pace.reserveAndWait(ctx, checkRequests*len(accounts))
 			}
@@ -212,10 +212,10 @@ func (r *lookupRound) searchAndScheduleChecks(ctx context.Context, b batch) orac
 	return search.UserSearchResult
 }
 
-// confirmLastingBlock stores the time of status, if it shows the same lock or deactivation as a report that is getting old.
-func (r *lookupRound) confirmLastingBlock(ctx context.Context, s account.Snapshot, status oracle.UserStatus) {
-	now := clock.Now()
-	if !s.BlockNeedsConfirmation(now) {
+// confirmLastingBlock stores when the domain was asked for status, if that shows the same lock or deactivation as a report that is getting
+// old.
+func (r *lookupRound) confirmLastingBlock(ctx context.Context, s account.Snapshot, status oracle.UserStatus, askedAt time.Time) {
+	if !s.BlockNeedsConfirmation(askedAt) {
 		return
 	}
 	if _, changed := s.ChangeSinceCheck(status, false); changed {
@@ -223,7 +223,10 @@ func (r *lookupRound) confirmLastingBlock(ctx context.Context, s account.Snapsho
 	}
 
 	err := r.engine.verifier.lockAndUpdateLedger(ctx, s.Integration.Account(), func(l lockout.Ledger) lockout.Ledger {
-		return l.WithReportConfirmed(now)
+		if l.Observation == nil || !l.Observation.ObservedAt.Equal(s.Ledger.Observation.ObservedAt) { // a check ran during the wait for the lock
+			return l
+		}
+		return l.WithReportConfirmed(askedAt)
 	})
 	if err != nil {
 		r.noteUnanswered(s.Integration) // the next round tries again

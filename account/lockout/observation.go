@@ -56,14 +56,14 @@ func (l Ledger) WithObservation(report Observation, limits Limits, now time.Time
 	return l
 }
 
-// showsLaterPasswordDate reports whether the password was set between the previous report and o, while an integration stored the same
-// password. The lookup of a write that brings another password does not count, and neither does a change by the engine itself.
+// showsLaterPasswordDate reports whether somebody else has set the password between the previous report and o. It is false for the lookup of
+// a write that brings a newer credential version, because the writer says that the stored password is no longer the valid one.
 func (o Observation) showsLaterPasswordDate(previous *Observation) bool {
 	if previous == nil || previous.CredentialVersion == 0 || previous.Status.PasswordSetAt.IsZero() {
 		return false
 	}
-	samePassword := o.IntegrationID == previous.IntegrationID && o.CredentialVersion == previous.CredentialVersion
-	return samePassword && o.Status.PasswordSetAt.After(previous.Status.PasswordSetAt)
+	ofStoredPassword := o.IntegrationID == previous.IntegrationID && o.CredentialVersion <= previous.CredentialVersion
+	return ofStoredPassword && o.Status.PasswordSetAt.After(previous.Status.PasswordSetAt)
 }
 
 // withLockStatus notes a lock or an unlock that a new report shows, and drops the charges that Oracle no longer counts.
@@ -143,11 +143,11 @@ func (l Ledger) WithSeenBlock(status oracle.UserStatus) Ledger {
 	return l
 }
 
-// WithReportConfirmed returns the ledger after a round of lookups has shown the same as the directory's last report.
-func (l Ledger) WithReportConfirmed(now time.Time) Ledger {
+// WithReportConfirmed returns the ledger after a round of lookups has shown, at the given time, the same as the directory's last report.
+func (l Ledger) WithReportConfirmed(at time.Time) Ledger {
 	if _, fresh := l.FreshStatus(); fresh {
 		report := *l.Observation
-		report.ObservedAt = now
+		report.ObservedAt = at
 		l.Observation = &report
 	}
 	return l

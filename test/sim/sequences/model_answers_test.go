@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
@@ -25,16 +26,7 @@ func (w *world) observeLookUp(p *process, name string, look oracle.LookupResult)
 		w.checker.markDenied(name)
 	}
 
-	truth := w.truth(name)
-
-	// Such a domain has a state of its own, so its answer counts as true.
-	if w.directory == domainDirectory && w.usualSwitches.DomainNotLoginStore {
-		v := look.Status
-		truth = oraclesim.State{
-			Locked: v.Locked == oracle.Yes, Disabled: v.Active == oracle.No, Expired: v.Expired == oracle.Yes,
-			MustChange: v.MustChange == oracle.Yes,
-		}
-	}
+	truth := w.truthBehind(name, look.Status)
 
 	w.Lock()
 	defer w.Unlock()
@@ -48,6 +40,31 @@ func (w *world) observeLookUp(p *process, name string, look oracle.LookupResult)
 	a.lookUps[p] = s
 	a.waits.observe(look.Status, w.engineTime())
 	a.observations = append(a.observations, s)
+}
+
+// observeSearch records what a round of lookups has shown. No login follows from it, but the engine may store its time.
+func (w *world) observeSearch(name string, view oracle.UserStatus, sent time.Time) {
+	truth := w.truthBehind(name, view)
+
+	w.Lock()
+	defer w.Unlock()
+	a := w.user(name)
+	a.seq++
+	a.observations = append(a.observations, observation{seq: a.seq, at: sent, until: w.engineTime(), view: view, truth: truth})
+}
+
+// truthBehind returns the state that a directory's answer describes. A domain that the pod does not use has a state of its own, so its
+// answer counts as true.
+func (w *world) truthBehind(name string, view oracle.UserStatus) oraclesim.State {
+	if w.directory != domainDirectory || !w.usualSwitches.DomainNotLoginStore {
+		return w.truth(name)
+	}
+	return oraclesim.State{
+		Locked:     view.Locked == oracle.Yes,
+		Disabled:   view.Active == oracle.No,
+		Expired:    view.Expired == oracle.Yes,
+		MustChange: view.MustChange == oracle.Yes,
+	}
 }
 
 // markReceived records the time at which a process received the answer of its last look-up.
@@ -97,6 +114,21 @@ func (w *world) observeUnverifiedWrite(p *process, before, next storedIntegratio
 			w.user(keys.Username).granted = true
 		}
 	}
+}
+
+// observePasswordDate grants one login on the operators' budget each time that the engine stores a later password date from a directory.
+func (w *world) observePasswordDate(name string, ledger lockout.Ledger) {
+	if ledger.Observation == nil {
+		return
+	}
+
+	w.Lock()
+	defer w.Unlock()
+	a, date := w.user(name), ledger.Observation.Status.PasswordSetAt
+	if !a.passwordDate.IsZero() && date.After(a.passwordDate) && ledger.RefusedLogins() > 0 {
+		a.granted = true
+	}
+	a.passwordDate = date
 }
 
 // observeLogin records Oracle's answer to a login. The look-up with which a self-managed user logs in says nothing about the

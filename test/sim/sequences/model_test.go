@@ -26,7 +26,8 @@ type model struct {
 
 // A userRecord is the model of one user.
 type userRecord struct {
-	granted      bool                     // an operator wrote an unverified password, which may be tried once on the operators' budget
+	granted      bool                     // the stored password may be tried once on the operators' budget
+	passwordDate time.Time                // the password date in the last ledger that was stored
 	grantUsed    bool                     // that login was used in this step
 	inFlight     []inFlightLogin          // logins that may still reach Oracle
 	lookUps      map[*process]observation // each process's last look-up in this step; cleared by any login
@@ -103,6 +104,7 @@ func (w *world) observeWrite(p *process, entry *logical.StorageEntry) {
 	}
 
 	w.clearInFlight(p, mounttest.UserOf(user), ledger)
+	w.observePasswordDate(mounttest.UserOf(user), ledger)
 	w.checker.observeLedger(mounttest.UserOf(user), ledger)
 
 	if _, pending := pendingOf(ledger); pending {
@@ -145,7 +147,7 @@ func (w *world) loginsAtPod(name string) []oraclesim.Login {
 }
 
 // partyOf returns the party whose budget a login belongs to. That is the operators' only if the guard charged them, and one of
-// them requested the login, wrote the password unverified, or started the rotation that it verifies.
+// them requested the login, wrote the password unverified, set a password in Oracle, or started the rotation that it verifies.
 func (w *world) partyOf(ctx context.Context, p *process, name, password string) party {
 	charge, found := pendingOf(p.charge(name))
 	if !found || charge.By != lockout.ByOperator {

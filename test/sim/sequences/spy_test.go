@@ -49,6 +49,8 @@ func (v *spy) observe(call *mounttest.Call) {
 		v.lookUp(call)
 	case call.Is(mounttest.CallLookUpByToken):
 		v.lookUpByToken(call)
+	case call.Is(mounttest.CallSearch):
+		v.search(call)
 	case call.Is(mounttest.CallSet, mounttest.CallSetByToken) && !call.NeverSent():
 		v.setPassword(call)
 	default:
@@ -190,6 +192,19 @@ func (v *spy) lookUpByToken(call *mounttest.Call) {
 	v.process.injector.checkpoint()
 	if call.Done && call.LookUp.Answered() {
 		v.w.markReceived(v.process, call.Username)
+	}
+}
+
+// search sends a search of a round of lookups.
+func (v *spy) search(call *mounttest.Call) {
+	sent := v.w.engineTime()
+	call.Do()
+	if !call.Search.Answered() {
+		return
+	}
+
+	for n, name := range call.Usernames {
+		v.w.observeSearch(name, call.Search.Users[n], sent)
 	}
 }
 

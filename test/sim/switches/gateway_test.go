@@ -48,7 +48,7 @@ var gatewaySwitches = map[string]switchCase{
 		run: func(m *mounttest.Mount, p *oraclesim.Pod) {
 			// The directory counted no failure, so the status does not claim that the password is wrong.
 			m.CheckAndAssert("401", map[string]any{"state": "rejected", "reason": "login_refused", "refused_logins": 1, "attempts_left": 5})
-			mounttest.AssertFields(m.T, "ten days later", m.CheckDaily(10), map[string]any{"state": "rejected"})
+			mounttest.AssertFields(m.T, "ten days later", checkDaily(m, 10), map[string]any{"state": "rejected"})
 			if n := m.CountRequests(func(r oraclesim.Request) bool { return r.User == mounttest.User }); n > 10 {
 				m.T.Errorf("in ten days the password was sent %d times", n)
 			}
@@ -63,7 +63,7 @@ var gatewaySwitches = map[string]switchCase{
 		on: oraclesim.Switches{LocationAccess: oraclesim.LocationUnauthorized, LocationAccessCountsLogin: true}, late: true, directory: "domain",
 		run: func(m *mounttest.Mount, _ *oraclesim.Pod) {
 			m.CheckAndAssert("401 of an accepted login", map[string]any{"state": "rejected", "reason": "login_refused"})
-			mounttest.AssertFields(m.T, "ten days later", m.CheckDaily(10), map[string]any{"state": "rejected"})
+			mounttest.AssertFields(m.T, "ten days later", checkDaily(m, 10), map[string]any{"state": "rejected"})
 			m.AssertAtMostDailyLogins(10)
 		},
 	},

@@ -22,23 +22,23 @@ var lockSwitches = map[string]switchCase{
 	"LockDuration": {on: oraclesim.Switches{LockDuration: 10 * time.Minute}, directory: "domain", run: func(m *mounttest.Mount, _ *oraclesim.Pod) {
 		m.FailLogins(mounttest.User, 5)
 		m.CheckAndAssert("locked", map[string]any{"state": "locked"})
-		m.SkipTime(11 * time.Minute)
+		m.Advance(11 * time.Minute)
 		m.CheckAndAssert("its end has come", map[string]any{"state": "rejected", "reason": "unlocked_waiting"})
-		m.SkipTime(61 * time.Minute)
+		m.Advance(61 * time.Minute)
 		m.CheckAndAssert("later", map[string]any{"state": "ok"})
 	}},
 	"APILockLag": {on: oraclesim.Switches{APILockLag: 3 * time.Hour}, directory: "domain", run: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		m.LockAndUnlock()
-		m.SkipTime(61 * time.Minute)
+		m.Advance(61 * time.Minute)
 		m.CheckAndAssert("the lag is longer than unlock_delay", map[string]any{"state": "rejected", "refused_logins": 1, "held": true})
 
-		m.SkipTime(2 * time.Hour)
+		m.Advance(2 * time.Hour)
 		m.Check()
 		if n := p.FailedInARow(mounttest.User); n != 1 {
 			m.T.Errorf("%d failed logins in a row", n)
 		}
 
-		m.SkipTime(23 * time.Hour)
+		m.Advance(23 * time.Hour)
 		m.CheckAndAssert("after the hold", map[string]any{"state": "ok"})
 	}},
 	"NoAPILockLag": {on: oraclesim.Switches{NoAPILockLag: true}, directory: "domain", run: func(m *mounttest.Mount, _ *oraclesim.Pod) {
@@ -53,9 +53,9 @@ var lockSwitches = map[string]switchCase{
 		m.FailLogins(mounttest.User, 5)
 		m.Check()
 		m.Sim.Pod().ResetLogs()
-		m.SkipTime(61 * time.Minute)
+		m.Advance(61 * time.Minute)
 		m.CheckAndAssert("it ended by itself", map[string]any{"state": "rejected", "reason": "unlocked_waiting"})
-		m.SkipTime(61 * time.Minute)
+		m.Advance(61 * time.Minute)
 		m.CheckAndAssert("later", map[string]any{"state": "ok"})
 		m.AssertLogins(1)
 	}},
@@ -102,13 +102,13 @@ var lockSwitches = map[string]switchCase{
 		// The directory counts no failure, so the status does not claim that the password is wrong.
 		mounttest.AssertFields(m.T, "in the lag", m.Read("status/gl"),
 			map[string]any{"state": "rejected", "reason": "unlocked_waiting", "refused_logins": 1, "attempts_left": 5})
-		m.SkipTime(61 * time.Minute)
+		m.Advance(61 * time.Minute)
 		m.CheckAndAssert("after the lag", map[string]any{"state": "ok"})
 	}},
 	"OnlyWrongPasswordsCount": {on: oraclesim.Switches{OnlyWrongPasswordsCount: true}, directory: "domain", run: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		mounttest.Must(m.T, p.Expire(mounttest.User))
 		m.CheckAndAssert("expired", map[string]any{"state": "expired", "confidence": "confirmed", "attempts_left": 5, "refused_logins": 1})
-		mounttest.AssertFields(m.T, "ten days later", m.CheckDaily(10), map[string]any{"state": "expired"})
+		mounttest.AssertFields(m.T, "ten days later", checkDaily(m, 10), map[string]any{"state": "expired"})
 		m.AssertAtMostDailyLogins(10)
 	}},
 	"MustChangeAccepted": {on: oraclesim.Switches{MustChangeAccepted: true}, directory: "domain", run: func(m *mounttest.Mount, p *oraclesim.Pod) {
@@ -123,7 +123,7 @@ var lockSwitches = map[string]switchCase{
 		m.AssertLogins(0)
 		mounttest.Must(m.T, p.Unlock(mounttest.User))
 		m.CheckAndAssert("unlocked", map[string]any{"state": "rejected", "reason": "unlocked_waiting"})
-		m.SkipTime(61 * time.Minute)
+		m.Advance(61 * time.Minute)
 		m.CheckAndAssert("later", map[string]any{"state": "ok"})
 		m.AssertLogins(1)
 	}},
@@ -132,7 +132,7 @@ var lockSwitches = map[string]switchCase{
 		m.CheckAndAssert("locked", map[string]any{"state": "locked"})
 		m.SetPasswordAsAdmin(mounttest.User, "Second-Horse-9")
 		m.CheckAndAssert("another password unlocked it", map[string]any{"state": "rejected", "reason": "unlocked_waiting"})
-		m.SkipTime(61 * time.Minute)
+		m.Advance(61 * time.Minute)
 		m.CheckAndAssert("the stored one is not the new one", map[string]any{"state": "rejected", "refused_logins": 1})
 		m.Patch("integrations/gl", map[string]any{"password": "Second-Horse-9"})
 		m.CheckAndAssert("the new one", map[string]any{"state": "ok"})

@@ -54,8 +54,8 @@ var passwordSwitches = map[string]switchCase{
 	"PasswordExpireWarning": {
 		on: oraclesim.Switches{PasswordExpireWarning: 89 * 24 * time.Hour}, directory: "domain",
 		run: func(m *mounttest.Mount, _ *oraclesim.Pod) {
-			m.SkipTime(25 * time.Hour)
-			status := m.CheckAndAssert("a warning of 89 days", map[string]any{"state": "ok"})
+			m.Advance(25 * time.Hour)
+			status := m.CheckAndAssert("a warning of 89 days", map[string]any{"state": "expiring"})
 			mounttest.AssertFields(m.T, "its rules", status["rules"].(map[string]any), map[string]any{"expiry_warning": 89 * 86400, "source": "directory"})
 		},
 	},
@@ -76,7 +76,7 @@ var passwordSwitches = map[string]switchCase{
 		directory: "fusion", run: func(m *mounttest.Mount, p *oraclesim.Pod) {
 			mounttest.Must(m.T, p.Expire(mounttest.User))
 			m.SetPasswordAge(91)
-			m.SkipTime(49 * time.Hour)
+			m.Advance(49 * time.Hour)
 			m.CheckAndAssert("nobody replaced it", map[string]any{"state": "expiring", "reason": "password_past_expiry"})
 		},
 	},
@@ -87,12 +87,12 @@ var passwordSwitches = map[string]switchCase{
 			m.SetPasswordAge(91)
 			m.CheckAndAssert("before midnight", map[string]any{"state": "expiring", "reason": "password_past_expiry"})
 
-			m.SkipTime(25 * time.Hour)
+			m.Advance(25 * time.Hour)
 			m.CheckAndAssert("after midnight", map[string]any{"state": "expired", "reason": "login_refused_past_age", "confidence": "inferred"})
 
 			m.Patch("integrations/gl", map[string]any{"directory": "domain"})
 			m.CheckAndAssert("the domain knows who", map[string]any{"state": "rejected", "reason": "password_set_elsewhere"})
-			mounttest.AssertFields(m.T, "ten days later", m.CheckDaily(10), map[string]any{"state": "rejected"})
+			mounttest.AssertFields(m.T, "ten days later", checkDaily(m, 10), map[string]any{"state": "rejected"})
 			m.AssertLogins(3)
 		},
 	},
@@ -111,7 +111,7 @@ var passwordSwitches = map[string]switchCase{
 		mounttest.Must(m.T, p.SetIdentityAdmin(mounttest.AdminUser, false))
 		m.CheckAndAssert("its user is well", map[string]any{"state": "ok"})
 		mounttest.AssertFields(m.T, "the directory", m.Read("directories/fusion"), map[string]any{"state": "held"})
-		m.CheckDaily(10)
+		checkDaily(m, 10)
 		if n := len(p.Logins(mounttest.AdminUser)); n != 2 {
 			m.T.Errorf("the directory's user logged in %d times", n)
 		}

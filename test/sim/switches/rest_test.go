@@ -101,9 +101,9 @@ var domainSwitches = map[string]switchCase{
 		mounttest.Must(m.T, p.Lock(mounttest.User))
 		// The domain shows no lock and counted no failure, so the status names no cause.
 		m.CheckAndAssert("locked on the pod", map[string]any{"state": "rejected", "reason": "login_refused", "confidence": "confirmed", "refused_logins": 1})
-		m.SkipTime(25 * time.Hour) // the lock has ended by itself
+		m.Advance(25 * time.Hour) // the lock has ended by itself
 		mounttest.Must(m.T, p.SetPassword(mounttest.User, "Second-Horse-9"))
-		mounttest.AssertFields(m.T, "its 0 is no evidence", m.CheckDaily(10), map[string]any{"state": "rejected", "refused_logins": 2, "held": true})
+		mounttest.AssertFields(m.T, "its 0 is no evidence", checkDaily(m, 10), map[string]any{"state": "rejected", "refused_logins": 2, "held": true})
 		m.AssertLogins(2)
 	}},
 	"DomainPolicyUnreadable": {on: oraclesim.Switches{DomainPolicyUnreadable: true}, directory: "domain", run: func(m *mounttest.Mount, _ *oraclesim.Pod) {

@@ -60,6 +60,17 @@ func (s switchCase) play(t *testing.T) {
 	s.run(m, m.Sim.Pod())
 }
 
+// checkDaily is like Mount.CheckDaily, but lets fake time pass. Mount.SkipTime moves the stored password date back, so the identity domain
+// would seem to show a later date at each check.
+func checkDaily(m *mounttest.Mount, days int) map[string]any {
+	m.T.Helper()
+	for range days {
+		m.Check()
+		m.Advance(25 * time.Hour)
+	}
+	return m.Read("status/gl")
+}
+
 // A new switch of the simulator needs a case that shows how the engine behaves with it.
 func TestEverySwitchHasCase(t *testing.T) {
 	t.Parallel()
