@@ -123,8 +123,8 @@ func (d Directory) CheckAddressAllowed(serverURL string) error {
 	if len(d.BoundPodURLs) == 0 || listsExactAddress(d.BoundPodURLs, serverURL) || listsExactAddress(d.AllowedServerHosts, serverURL) {
 		return nil
 	}
-	return fmt.Errorf("%w. If %s is one of them, this exact host must be in allowed_server_hosts of the directory %s. %s",
-		ErrNotOwnPod, oracle.Host(serverURL), d.Name, askForWholeList)
+	return fmt.Errorf("%w, and a pod with another identity domain needs a directory of its own. If %s logs in through this domain, this exact "+
+		"host must be in allowed_server_hosts of the directory %s. %s", ErrNotOwnPod, oracle.Host(serverURL), d.Name, askForWholeList)
 }
 
 // BelongsToPod reports whether the directory is known to hold the users of the pod at serverURL. A pattern in AllowedServerHosts does not

@@ -62,6 +62,17 @@ func TestOtherPodCannotEndAUsersPassword(t *testing.T) {
 	}
 }
 
+func TestNamesakeIsNamedBeforeAMissingHost(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewTLSMount(t).AddDirectories("domain")
+	m.Patch("directories/domain", map[string]any{"allowed_server_hosts": "localhost,127.0.0.1"})
+
+	m.Put("integrations/test", m.Fields(map[string]any{"server_url": mounttest.Alias(m.Sim.URL()), "directory": "domain"}))
+
+	m.RefusedAs(usererror.RotationFailed, logical.UpdateOperation, "rotate/test", map[string]any{"force": true}, "integration gl ")
+	m.RefusedAs(usererror.RotationFailed, logical.UpdateOperation, "rotate/gl", map[string]any{"force": true}, "integration test ")
+}
+
 func TestRotationsResumeOnceTheNamesakeIsGone(t *testing.T) {
 	t.Parallel()
 	for name, repair := range map[string]mountStep{

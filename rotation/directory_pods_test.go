@@ -54,7 +54,7 @@ func TestDirectorySetsNoPasswordForSecondServer(t *testing.T) {
 			written := m.Write(fields)
 			status := m.Check()
 			for _, warnings := range []string{fmt.Sprint(written.Warnings), fmt.Sprint(status["warnings"])} {
-				if !strings.Contains(warnings, "If "+address+" is one of them") {
+				if !strings.Contains(warnings, "If "+address+" ") {
 					t.Errorf("no warning names the address: %s", warnings)
 				}
 			}

@@ -199,7 +199,9 @@ func (c *Cache) snapshotOfSide(integration account.Integration, entry Integratio
 		integration.DirectoryID = cached.Entry.ID
 		integration.DirectoryKind = cached.Entry.Kind
 		integration.DirectoryAllowlistErr = checkDirectoryServes(directory, integration.Name, entry, integration.Username)
-		integration.DirectoryWrongPodErr = cmp.Or(directory.CheckAddressAllowed(entry.ServerURL), c.checkNoNamesakeLocked(directory, integration.Name, entry))
+		// A namesake comes first, because it suggests a wrong identity domain, whose list of hosts nobody should extend.
+		namesakeErr := c.checkNoNamesakeLocked(directory, integration.Name, entry)
+		integration.DirectoryWrongPodErr = cmp.Or(namesakeErr, directory.CheckAddressAllowed(entry.ServerURL))
 		integration.DirectoryState = cached.Health.StateOf(directory)
 	}
 	integration.Rotation.UserSharedWithDirectory = c.anyAccountSharedLocked(entry.Accounts())
