@@ -2,6 +2,7 @@ package backend_test
 
 import (
 	"net/http"
+	"strings"
 	"testing"
 	"time"
 
@@ -66,6 +67,10 @@ func setBack(m *mounttest.Mount) {
 	m.ChangePassword(mounttest.Password)
 }
 
+func guessPassword(m *mounttest.Mount) {
+	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Mistyped-Horse-1"})
+}
+
 func failLogins(n int) mountStep { return func(m *mounttest.Mount) { m.FailLogins(mounttest.User, n) } }
 
 // A servingCase is a story, after which plain reads get the password or are refused.
@@ -104,6 +109,7 @@ func TestPasswordOfABlockedUserIsWithheld(t *testing.T) {
 	t.Parallel()
 	var usual oraclesim.Switches
 	lasting := oraclesim.Switches{LockDuration: 30 * account.Day}
+	brief := oraclesim.Switches{LockDuration: 20 * time.Minute}
 	stored := patchWith(map[string]any{"password": "Mistyped-Horse-1", "verify_connection": false})
 
 	testServing(t, map[string]servingCase{
@@ -119,13 +125,13 @@ func TestPasswordOfABlockedUserIsWithheld(t *testing.T) {
 		"lookups fail for 59 minutes": {"domain", usual, []mountStep{deactivateUser, checkNow, domainFails, checkNow, wait(59 * time.Minute)}, true},
 		"lookups fail for 61 minutes": {"domain", usual, []mountStep{deactivateUser, checkNow, domainFails, checkNow, wait(61 * time.Minute)}, false},
 		"only polls fail for 61 minutes": {
-			"domain", usual, []mountStep{pollEachMinute, deactivateUser, checkNow, domainFails, wait(61 * time.Minute)}, false,
+			"domain", usual, []mountStep{pollEachMinute, deactivateUser, wait(3 * time.Minute), domainFails, wait(61 * time.Minute)}, false,
 		},
 		"polls fail long after the last check": {
 			"domain", usual, []mountStep{pollEachMinute, deactivateUser, wait(3 * time.Hour), domainFails, wait(40 * time.Minute)}, true,
 		},
 		"lookups fail, and the lock times out": {
-			"domain", oraclesim.Switches{LockDuration: 20 * time.Minute}, []mountStep{lockByLogins, checkNow, domainFails, checkNow, wait(30 * time.Minute)}, false,
+			"domain", brief, []mountStep{lockByLogins, checkNow, domainFails, checkNow, wait(30 * time.Minute)}, false,
 		},
 		"lookups fail, and a login is accepted": {"domain", usual, []mountStep{deactivateUser, checkNow, domainFails, activateUser, checkNow}, false},
 	})
@@ -153,7 +159,7 @@ func TestPasswordIsWithheldAfterAPersonsUnlock(t *testing.T) {
 
 		"activated":                   {"domain", usual, []mountStep{deactivateUser, checkNow, activateUser, checkNow}, false},
 		"activated in Fusion":         {"fusion", usual, []mountStep{deactivateUser, checkNow, activateUser, checkNow}, false},
-		"a lock has timed out":        {"domain", timed, []mountStep{lockByLogins, checkNow, wait(59 * time.Minute), checkNow, wait(2 * time.Minute), checkNow}, false},
+		"a lock has timed out":        {"domain", timed, []mountStep{lockByLogins, wait(time.Minute), checkNow, wait(time.Hour), checkNow}, false},
 		"a lock has timed out unseen": {"domain", timed, []mountStep{lockByLogins, checkNow, wait(66 * time.Minute)}, false},
 	})
 }
@@ -171,12 +177,29 @@ func TestPasswordThatAnUnfinishedRotationHasReplacedIsWithheld(t *testing.T) {
 	})
 }
 
+func TestStatusOfAnUnfinishedRotationSaysWhetherApplicationsGetAPassword(t *testing.T) {
+	t.Parallel()
+	for directory, want := range map[string]string{"domain": "Applications get no password", "fusion": "Applications still read"} {
+		mounttest.InFakeTime(t, oraclesim.Switches{PasswordDelay: 30 * time.Second}, func(m *mounttest.Mount) {
+			m.AddDirectories(directory)
+			m.Advance(time.Minute)
+
+			rotateNow(m)
+
+			wantWithheld(m, directory == "domain")
+			if message, _ := m.Read("status/gl")["message"].(string); !strings.HasPrefix(message, want) {
+				t.Errorf("with the directory %s: got the message %q, want it to begin with %q", directory, message, want)
+			}
+		})
+	}
+}
+
 func TestRejectedPasswordIsWithheldOnlyIfItHasEnded(t *testing.T) {
 	t.Parallel()
 	var usual oraclesim.Switches
 	acceptsEnded := oraclesim.Switches{MustChangeAccepted: true, ExpiredAcceptedUntilReport: true}
 	stored := patchWith(map[string]any{"password": "Mistyped-Horse-1", "verify_connection": false})
-	storedAndVerified := patchWith(map[string]any{"password": "Somebody-Elses-1"})
+	verified := patchWith(map[string]any{"password": "Somebody-Elses-1"})
 	assumedToExpire := func(m *mounttest.Mount) {
 		m.Put("policies/default", map[string]any{"password_max_age": "20d"})
 		m.Advance(20*account.Day - time.Hour)
@@ -196,16 +219,14 @@ func TestRejectedPasswordIsWithheldOnlyIfItHasEnded(t *testing.T) {
 		"expired, and lookups fail":     {"domain", usual, []mountStep{expireInOracle, checkNow, domainFails, checkNow, wait(5 * time.Hour)}, true},
 		"must change, and lookups fail": {"domain", usual, []mountStep{demandChange, checkNow, domainFails, checkNow, wait(5 * time.Hour)}, true},
 		"the last answer is about the previous password": {
-			"domain",
-			usual,
-			[]mountStep{demandChange, checkNow, domainFails, wait(time.Minute), setByOthers, storedAndVerified, domainRecovers, rejectNext(1), domainFails, checkNow},
-			false,
+			"domain", usual, []mountStep{demandChange, checkNow, domainFails, wait(time.Minute), setByOthers, verified, rejectNext(1), checkNow}, false,
 		},
 
-		"set back":                   {"domain", usual, []mountStep{setByOthers, failLogins(1), checkNow, setBack, checkNow}, false},
-		"set back after two logins":  {"domain", usual, []mountStep{pollEachMinute, setByOthers, wait(3 * time.Hour), setBack, wait(2 * time.Minute)}, false},
-		"set back during an outage":  {"domain", usual, []mountStep{setByOthers, checkNow, domainFails, checkNow, setBack, domainRecovers, checkNow}, false},
-		"set again after its expiry": {"domain", usual, []mountStep{expireInOracle, checkNow, setBack, checkNow}, false},
+		"set back":                     {"domain", usual, []mountStep{setByOthers, failLogins(1), checkNow, setBack, checkNow}, false},
+		"set back after two logins":    {"domain", usual, []mountStep{pollEachMinute, setByOthers, wait(3 * time.Hour), setBack, wait(2 * time.Minute)}, false},
+		"set back during an outage":    {"domain", usual, []mountStep{setByOthers, checkNow, domainFails, checkNow, setBack, domainRecovers, checkNow}, false},
+		"set back after a wrong guess": {"domain", usual, []mountStep{setByOthers, checkNow, guessPassword, setBack, checkNow}, false},
+		"set again after its expiry":   {"domain", usual, []mountStep{expireInOracle, checkNow, setBack, checkNow}, false},
 
 		"rejected after its date":        {"", usual, rejectedAfterItsDate, true},
 		"accepted after its date":        {"", usual, []mountStep{statedToExpireIn(-time.Hour), checkNow, rejectNext(1), checkNow}, false},
@@ -258,6 +279,25 @@ func TestLaterPasswordDateAllowsOneLoginButNotTheSpareAttempt(t *testing.T) {
 	}
 }
 
+func TestRotationsOwnChangeAllowsNoLoginWithTheOldPassword(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{PasswordDelay: account.Day}, func(m *mounttest.Mount) {
+		m.AddDirectories("domain")
+		expireInOracle(m)
+		m.Check()
+		m.Advance(time.Minute)
+
+		rotateNow(m)
+		m.Advance(3 * time.Hour)
+		m.Check()
+
+		// Only the first check has sent the old password. The rotation has tried its new one twice.
+		if got := m.Sim.Pod().FailedInARow(mounttest.User); got != 3 {
+			t.Errorf("got %d failed logins, want 3", got)
+		}
+	})
+}
+
 func TestMistypedNewPasswordLeavesALoginForTheRightOne(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
@@ -267,7 +307,7 @@ func TestMistypedNewPasswordLeavesALoginForTheRightOne(t *testing.T) {
 		m.Advance(time.Minute)
 		setByOthers(m)
 
-		m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Mistyped-Horse-1"})
+		guessPassword(m)
 		m.Check()
 
 		m.Patch("integrations/gl", map[string]any{"password": "Somebody-Elses-1"})

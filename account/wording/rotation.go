@@ -45,7 +45,7 @@ func (t messageInput) unverifiedRotationEffect() string {
 		return "Applications already read the new password."
 	case r.Pair:
 		return t.stillWorkEffectIfChecked()
-	case r.Phase == account.PhaseSent:
+	case r.Phase == account.PhaseSent, t.PasswordWithheld(t.now) != account.NotWithheld:
 		return "Applications get no password from Vault meanwhile."
 	}
 	return "Applications still read the previous password, which Oracle may reject by now."
@@ -58,8 +58,10 @@ func (t messageInput) rotationUnverified() diagnosis {
 	step := rotationResumeTimeText(t.Snapshot, t.now)
 	if r := t.Integration.Rotation; !r.NewPasswordServed && !r.Propagating() && !r.Pair {
 		step = Paragraph(sentence(t.stopFailingAppsClause()+" until the engine has logged in"), step)
-		const unchanged = "If applications can still log in after some minutes, Oracle has changed nothing. In that case"
-		d = d.note(offerLoginClause(t.Snapshot, unchanged, t.target().choosePassword(account.UseCurrent), t.now) + ".")
+		if t.PasswordWithheld(t.now) == account.NotWithheld {
+			const unchanged = "If applications can still log in after some minutes, Oracle has changed nothing. In that case"
+			d = d.note(offerLoginClause(t.Snapshot, unchanged, t.target().choosePassword(account.UseCurrent), t.now) + ".")
+		}
 	}
 	return t.withStandbyRepairFirst(d.do(step, targetOf(rotating).release()))
 }
