@@ -32,7 +32,7 @@ func newCheckout(t *testing.T) string {
 func runCI(t *testing.T, checkout, makeCommand string) (string, error) {
 	t.Helper()
 	program(t, checkout, "bin/make", makeCommand, 0o755)
-	cmd := exec.Command("bash", filepath.Join(checkout, ".ci/run")) //nolint:noctx // the test's context has ended when the cleanup runs
+	cmd := exec.Command("bash", filepath.Join(checkout, ".ci/run")) // the test's context has ended when the cleanup runs
 	cmd.Env = []string{"PATH=" + filepath.Join(checkout, "bin") + ":" + os.Getenv("PATH")}
 	out, err := cmd.CombinedOutput()
 	return string(out), err

@@ -15,6 +15,7 @@
 #   sequences     new sequences of writes, checks, rotations and faults
 #   proxies       new stories that search for a lockout by the proxy
 #   playbooks     new stories of repeated writes. Run it after you change the rules for writes.
+#   serving       new stories that compare what creds/ serves with what Oracle accepts. Run it after you change when a password is withheld.
 #   incidents     new stories of overlapping faults. Run it after you change the notifier, or which problem a status shows.
 #   mails         new stories of an operator who reads only the mails. Run it after you change the advice, the guard or the notifier.
 #   pace          the galleries of mails, the healthy years, the stories of crashes and the tests of rotation, at the default pace
@@ -32,7 +33,7 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 parts=(
-    setups years crashes keys sequences proxies playbooks incidents mails pace
+    setups years crashes keys sequences proxies playbooks serving incidents mails pace
     commands properties samples kills clusters alerts browser race race-sample vault
 )
 
@@ -54,6 +55,7 @@ run_part() {
     sequences) RAPID_CHECKS=150 SEED=${seed}000 SEEDS=1000 go_test -run '^Test(Guard|ClientSecret)InAnyOrder$' ./test/sim/sequences ;;
     proxies) SEED=${seed}000 SEEDS=250 go_test -run '^TestSearch(ForLockout|WithReplicas)$' ./test/sim/proxies ;;
     playbooks) SEED=${seed}000 SEEDS=1000 go_test ./test/sim/playbooks ;;
+    serving) SEED=${seed}000 SEEDS=600 go_test ./test/sim/serving ;;
     incidents) SEED=${seed}000 SEEDS=500 go_test -run '^TestIncidentsInAnyOrder$' ./test/sim/inbox ;;
     mails) SEED=${seed}000 SEEDS=500 go_test -run '^TestMailIsEnough$' ./test/sim/inbox ;;
     pace) go_test -skip '^TestNoPasswordIsLost|^TestIncidentsInAnyOrder$|^TestMailIsEnough$' ./test/sim/inbox ./test/sim/crashes ./rotation ;;
