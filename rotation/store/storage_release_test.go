@@ -2,7 +2,6 @@ package store_test
 
 import (
 	"fmt"
-	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -626,7 +625,13 @@ func checkWithheldPasswords(t *testing.T, file string) {
 	pod := m.Sim.Pod()
 	mounttest.Must(t, pod.Lock("API_LOCKED"))
 	mounttest.Must(t, pod.Disable("API_INACTIVE"))
-	mounttest.Must(t, pod.SetPassword("API_ELSEWHERE", written.Live["API_ELSEWHERE"]))
+
+	// The replaced password keeps the date that the release has seen, because a later one would allow a login.
+	view, _ := m.Read("status/elsewhere")["directory_view"].(map[string]any)
+	replacedAt, err := time.Parse(time.RFC3339, fmt.Sprint(view["password_set_time"]))
+	mounttest.Must(t, err)
+	mounttest.Must(t, pod.RemoveUser("API_ELSEWHERE"))
+	mounttest.Must(t, pod.AddUser(oraclesim.User{Name: "API_ELSEWHERE", Password: written.Live["API_ELSEWHERE"], PasswordSet: replacedAt}))
 
 	for name, reason := range map[string]account.Reason{
 		"locked":    account.ReasonLocked,
@@ -637,9 +642,7 @@ func checkWithheldPasswords(t *testing.T, file string) {
 		wantWithheld := func(when string, status map[string]any) {
 			t.Helper()
 			mounttest.AssertFields(t, name+" is "+when, status, map[string]any{"reason": reason, "held": true})
-			if code, _ := m.StatusOf(logical.ReadOperation, "creds/"+name, nil); code == http.StatusOK {
-				t.Errorf("%s is %s: got its password, want a refusal", name, when)
-			}
+			m.RefusedAs(usererror.PasswordWithheld, logical.ReadOperation, "creds/"+name, nil)
 		}
 
 		wantWithheld("opened", m.Read("status/"+name))
