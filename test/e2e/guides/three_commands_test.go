@@ -14,6 +14,7 @@ import (
 	"regexp"
 	"runtime"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -108,6 +109,17 @@ func (n *newcomer) converse(line string, pairs ...string) string {
 	return strings.ReplaceAll(screen.String(), "\r", "")
 }
 
+// defaultPortMu guards the default port of the status page. setup chooses that port if it is free, but the agent binds it only later.
+var defaultPortMu sync.Mutex
+
+// lockDefaultPort keeps other newcomers from running setup until unlock is called, or the test ends.
+func (n *newcomer) lockDefaultPort() (unlock func()) {
+	defaultPortMu.Lock()
+	unlock = sync.OnceFunc(defaultPortMu.Unlock)
+	n.t.Cleanup(unlock)
+	return unlock
+}
+
 // startAgent runs the agent by a command line, and returns the address of the status page, which the output of setup names.
 func (n *newcomer) startAgent(output, line string) (page string) {
 	found := regexp.MustCompile(`status page at (\S+)\n`).FindStringSubmatch(output)
@@ -179,6 +191,7 @@ func TestThreeCommandsFromPackage(t *testing.T) {
 	}
 
 	n.run(commands[0])
+	unlockPort := n.lockDefaultPort()
 	screen := n.converse(commands[1],
 		"Pod", "abcd", "Pod", strings.TrimPrefix(n.pod.URL(), "https://"), "Oracle user", "API_USER",
 		"Password of API_USER", "", "Password of API_USER", n.password, "Day", "1.12.", "Day", time.Now().UTC().AddDate(0, 0, -9).Format(time.DateOnly),
@@ -196,6 +209,7 @@ func TestThreeCommandsFromPackage(t *testing.T) {
 	awaitSubject(t, n.inbox, "[test]")
 	wantPrivate(t, n.dir, "agent.d", "agent.d/secret-id", "agent.d/smtp-password")
 	page := n.startAgent(screen, commands[2])
+	unlockPort()
 
 	n.run("vault write oracle-financials/config password_end_date=") // no test depends on the calendar
 	before := n.run(showProduction)

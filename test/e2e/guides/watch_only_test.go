@@ -28,6 +28,7 @@ func TestWatchOnlyFromPackage(t *testing.T) {
 	e2etest.MustDo(t, os.WriteFile(filepath.Join(n.dir, "ca.pem"), pod.CACertPEM(), 0o600))
 
 	n.run("tar -xzf " + pluginName + "_*.tar.gz --strip-components=1")
+	unlockPort := n.lockDefaultPort()
 	screen := n.converse("bin/oracle-financials-agent setup --pod "+pod.URL()+" --user INT_VENDOR --watch-only --name vendor --ca-cert ca.pem "+
 		"--domain "+atHost(pod.DomainURL(), "127.0.0.1")+" --client-id 0a1b2c "+
 		"--smtp "+n.relay+" --smtp-user vault@example.com --from vault@example.com --to admins@example.com",
@@ -36,6 +37,7 @@ func TestWatchOnlyFromPackage(t *testing.T) {
 		t.Errorf("the screen shows the secret, claims a login, or recommends a flag that was given:\n%s", screen)
 	}
 	n.startAgent(screen, "bin/oracle-financials-agent run --config agent.yaml")
+	unlockPort()
 
 	// Nobody requests a check, so the engine's own round has to find the lock.
 	e2etest.MustDo(t, pod.Pod().Lock("INT_VENDOR"))
