@@ -5,6 +5,7 @@ package store_test
 import (
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/hashicorp/vault/sdk/logical"
 
@@ -48,39 +49,43 @@ func TestStorageOutageIsServerError(t *testing.T) {
 	} {
 		t.Run(string(row.operation)+" "+row.path, func(t *testing.T) {
 			t.Parallel()
-			m := mounttest.NewTokenMount(t, oraclesim.Switches{})
-			m.Put("policies/monthly", map[string]any{"rotation_period": "30d"})
-			m.Put("directories/idm", m.FusionFields(nil))
-			m.Put("directories/spare", m.DomainFields(nil))
-			m.Patch("integrations/gl", map[string]any{"directory": "idm"})
-			before := m.Stored()
-			var data map[string]any
-			if row.data != nil {
-				data = row.data(m)
-			}
-
-			for _, short := range []bool{false, true} {
-				for n := 1; ; n++ {
-					outage := &mounttest.FailNth{N: n, Reads: true, Forever: !short}
-					m.Storage = mounttest.NewStorage(mounttest.NewStorageWith(t, before), outage.Hook)
-					m.Restart()
-
-					status, text := m.StatusOf(row.operation, row.path, data)
-					if !outage.Reached() {
-						if status != 200 {
-							t.Errorf("without an outage: %d %s", status, text)
-						}
-						break
-					}
-
-					if status != 200 && (status < 500 || !strings.Contains(text, "again")) {
-						t.Errorf("operation %d fails, only that: %t: %d %s", n, short, status, text)
-					}
-
-					mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, mounttest.Password))
-					mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.AdminUser, mounttest.AdminSecret))
+			// In real time, a busy machine can let the generation of the signer's key miss its deadline.
+			synctest.Test(t, func(t *testing.T) {
+				mounttest.StartClock()
+				m := mounttest.NewTokenMount(t, oraclesim.Switches{})
+				m.Put("policies/monthly", map[string]any{"rotation_period": "30d"})
+				m.Put("directories/idm", m.FusionFields(nil))
+				m.Put("directories/spare", m.DomainFields(nil))
+				m.Patch("integrations/gl", map[string]any{"directory": "idm"})
+				before := m.Stored()
+				var data map[string]any
+				if row.data != nil {
+					data = row.data(m)
 				}
-			}
+
+				for _, short := range []bool{false, true} {
+					for n := 1; ; n++ {
+						outage := &mounttest.FailNth{N: n, Reads: true, Forever: !short}
+						m.Storage = mounttest.NewStorage(mounttest.NewStorageWith(t, before), outage.Hook)
+						m.Restart()
+
+						status, text := m.StatusOf(row.operation, row.path, data)
+						if !outage.Reached() {
+							if status != 200 {
+								t.Errorf("without an outage: %d %s", status, text)
+							}
+							break
+						}
+
+						if status != 200 && (status < 500 || !strings.Contains(text, "again")) {
+							t.Errorf("operation %d fails, only that: %t: %d %s", n, short, status, text)
+						}
+
+						mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, mounttest.Password))
+						mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.AdminUser, mounttest.AdminSecret))
+					}
+				}
+			})
 		})
 	}
 }
