@@ -5,12 +5,8 @@ import (
 	"strings"
 )
 
-const (
-	// MaxWords limits the length of every message, in a status and in a mail. Most have fewer than 60 words.
-	MaxWords = 100
-	// GalleryWords is the limit for the mails of ordinary stories.
-	GalleryWords = 75
-)
+// MaxWords limits the length of every message, in a status and in a mail. Most have fewer than 60 words.
+const MaxWords = 100
 
 var quotation = regexp.MustCompile(`Oracle says: "[^"]*"\.| \([^)]*\)`)
 

@@ -16,7 +16,6 @@ type action struct {
 	kind    actionKind
 	standby bool // whether the command addresses the standby account of a pair
 	command string
-	purpose string // a sentence that says what the command does, for a message whose step does not say it
 }
 
 // An actionKind says what an action does.
@@ -116,14 +115,12 @@ func (t commandTarget) choosePassword(choice account.ReconcileAction) action {
 func (t commandTarget) enterPasswordAction(fields ...string) action {
 	a := t.reconcile(adoptAction, slices.Concat([]string{"action=adopt", "password=-"}, fields)...)
 	a.command = shell.WithSecret("Password", a.command)
-	a.purpose = "The command asks for the password, and tests it."
 	return a
 }
 
 // storeSecretAction returns the action that asks for a new secret and stores it.
 func (t commandTarget) storeSecretAction() action {
-	purpose := "The command asks for the new " + strings.ReplaceAll(t.secretField, "_", " ") + ", and stores it in Vault."
-	return action{kind: otherAction, command: t.storePromptedSecretCommand(), purpose: purpose}
+	return unclassifiedAction(t.storePromptedSecretCommand())
 }
 
 // storeWithoutLoginAction returns the action that asks for a new secret and stores it without a login.
@@ -145,7 +142,7 @@ func (t commandTarget) patch(fields ...string) action {
 }
 
 func (t messageInput) checkCommand() action {
-	return action{kind: checkAction, command: t.Mount.Write("check/" + t.Integration.Name), purpose: "To check the integration again, run the command."}
+	return action{kind: checkAction, command: t.Mount.Write("check/" + t.Integration.Name)}
 }
 
 // progressCommand returns the action that shows how a repair stands while the guard allows no login. A check can then only query a directory.
@@ -157,13 +154,11 @@ func (t messageInput) progressCommand() action {
 }
 
 func (t messageInput) statusCommand() action {
-	return action{kind: otherAction, command: t.Mount.Read("status/" + t.Integration.Name), purpose: "The command shows the current status."}
+	return unclassifiedAction(t.Mount.Read("status/" + t.Integration.Name))
 }
 
-const rotatePurpose = "The command starts the rotation."
-
 func rotateCommand(s account.Snapshot, fields ...string) action {
-	return action{kind: rotateAction, command: s.Mount.Write("rotate/"+s.Integration.Name, fields...), purpose: rotatePurpose}
+	return action{kind: rotateAction, command: s.Mount.Write("rotate/"+s.Integration.Name, fields...)}
 }
 
 // retireCommand returns the action that removes the password, unless an application has read it meanwhile. If the password has recent
@@ -173,7 +168,7 @@ func (t messageInput) retireCommand() action {
 	if account.InUse(t.Usage.PasswordReadAt, t.now) {
 		fields = append(fields, forceField)
 	}
-	return action{kind: retireAction, command: t.Mount.Write("retire/"+t.Integration.Name, fields...), purpose: "The command removes the password from Vault."}
+	return action{kind: retireAction, command: t.Mount.Write("retire/"+t.Integration.Name, fields...)}
 }
 
 func (t messageInput) readDirectoryCommand() action {

@@ -46,7 +46,7 @@ func (t messageInput) withManualPasswordRepair(d diagnosis, steps string, a acti
 	switch {
 	case a.kind == storeUnverifiedAction:
 		// The write sends no login that would show when Oracle accepts the password, so the step itself tells the person to wait.
-		d = d.do(Paragraph(step, t.startApplicationsStep()), a).withFollowUpStep("Before that, update any copies of the password.")
+		d = d.do(Paragraph(step, "Update any copies of the password.", t.startApplicationsStep()), a)
 	case t.domainShowsNoCause() && !t.ReleaseNeedsCountReset(t.now): // the steps have no unlock
 		d = d.do(step, a).withFollowUpStep("Start the applications only after the engine has logged in.")
 	default:
@@ -248,17 +248,16 @@ func (t messageInput) disabledInVault() diagnosis {
 	t.Integration.Disabled = false
 	password := inputFor(t.Snapshot, account.PasswordVerdict(t.Snapshot, t.now), t.now)
 	if password.record.LastLoginResult != account.LoginAccepted || t.PasswordState(t.now) != account.PasswordUsable {
-		return t.withIntegrationDisabledCause(password.diagnoseWithSafeRepair(), storeFirst).note(offerCommandText("To enable the integration when the "+
+		return t.withIntegrationDisabledCause(password.diagnoseWithSafeRepair(), storeFirst).warn(offerCommandText("To enable the integration when the "+
 			"login works", enable))
 	}
 	return because(cause+".").do("If the password was changed in Fusion, store the new one first. When applications may have access again, run the "+
 		"command to enable the integration.", enable)
 }
 
-// withIntegrationDisabledCause adapts d, the diagnosis of a password, to a disabled integration. It puts cause first, and keeps it in the
-// message at any length.
+// withIntegrationDisabledCause adapts d, the diagnosis of a password, to a disabled integration. It puts cause first.
 func (t messageInput) withIntegrationDisabledCause(d diagnosis, cause string) diagnosis {
-	d = d.withLeadingCause(cause).withRequiredCause(cause).note(d.passwordLoginsEndedStep)
+	d = d.withLeadingCause(cause).withoutGuess().warn(d.passwordLoginsEndedStep)
 	d.passwordLoginsEndedStep = ""
 	d.action = cmp.Or(d.action, t.checkCommand())
 	return d

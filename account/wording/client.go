@@ -46,7 +46,7 @@ func (t messageInput) domainUnreachable() diagnosis {
 	if t.now.Before(t.Integration.PausedUntil) {
 		retry = "Checks are paused, so run the command after the outage to check again."
 	}
-	return because(sentence(domainUnreachableText(t.Snapshot, t.record))).do(retry+" If the domain is up, "+DomainAdvice+".", t.checkCommand())
+	return because(sentence(domainUnreachableText(t.Snapshot, t.record))).doAndCheck(retry+" If the domain is up, "+DomainAdvice+".", t.checkCommand())
 }
 
 // domainUnreachableText returns the clause that says that the check in r got no answer from the client's identity domain.
@@ -60,7 +60,7 @@ func (t messageInput) clientTokenNotIssued() diagnosis {
 	return because(fmt.Sprintf("The identity domain issues no token for the client %s (%s).", t.Integration.Username, t.record.FailureDetail)).
 		do("If somebody has regenerated the client secret, store the new secret in Vault with the command, and in each connector. "+
 			"Otherwise, check in the identity domain that the application is active and has the right scope.", t.target().storeSecretAction()).
-		note(offerCommandText("To test the stored secret after a fix", t.checkCommand()), "The engine tries again at each check, and at least every hour.")
+		warn(offerCommandText("To test the stored secret after a fix", t.checkCommand()), "The engine tries again at each check, and at least every hour.")
 }
 
 // clientTokenRefused returns the diagnosis for a client whose token the pod has refused. Its action is a plain release, which tests a
@@ -80,5 +80,6 @@ func (t messageInput) clientTokenRefused() diagnosis {
 
 	return because("The pod rejects the tokens of the client "+t.Integration.Username+".").
 		do(step, t.target().release()).
-		note(next, offerCommandText("To switch to a signer", t.target().patch("signer=SIGNER", "client_secret=null")))
+		note(next).
+		warn(offerCommandText("To switch to a signer", t.target().patch("signer=SIGNER", "client_secret=null")))
 }

@@ -17,14 +17,16 @@ const DeadlineAdvice = passwordLoginsEndedPrefix + "switch to tokens from a sign
 // SignerDeadlineAdvice is the advice for a user with a signer whose password Oracle may reject because it has ended password logins.
 const SignerDeadlineAdvice = passwordLoginsEndedPrefix + "use tokens and retire the password (remove it from Vault)."
 
+// unusedDeadlineAdvice takes the place of SignerDeadlineAdvice if applications already read tokens.
+const unusedDeadlineAdvice = passwordLoginsEndedPrefix + "retire the password (remove it from Vault)."
+
 const passwordLoginsEndedPrefix = "Oracle may have ended password logins. If Oracle has announced this, "
 
 // withPasswordLoginsEndAdvice returns d with a step for the case that Oracle has ended password logins, if that may explain the verdict.
 // The message shows this step before the usual repair.
 func (t messageInput) withPasswordLoginsEndAdvice(d diagnosis) diagnosis {
 	if t.verdict.Reason == account.ReasonPasswordTrouble && t.OnlyPasswordGetsErrors(t.now) {
-		d.passwordLoginsEndedStep = passwordLoginsEndedPrefix + "retire the password (remove it from Vault)."
-		return d
+		return d.withPasswordLoginsEndedStep(unusedDeadlineAdvice)
 	}
 
 	aboutRejection := t.verdict.State == account.StateRejected || t.verdict.State == account.StateExpired ||
@@ -35,14 +37,15 @@ func (t messageInput) withPasswordLoginsEndAdvice(d diagnosis) diagnosis {
 
 	switch {
 	case t.Integration.Rotation.IsStandbyAccount: // a standby's snapshot does not show whether the pair has a signer
-		d.passwordLoginsEndedStep = passwordLoginsEndedPrefix + "applications must switch to tokens."
+		return d.withPasswordLoginsEndedStep(passwordLoginsEndedPrefix + "applications must switch to tokens.")
 	case t.Token == nil:
-		d.passwordLoginsEndedStep = DeadlineAdvice
-		d = d.note("No other user has logged in by password since the rejection.")
-	case d.action.kind != retireAction && !t.assumesPasswordLoginsEnded():
-		d.passwordLoginsEndedStep = SignerDeadlineAdvice
+		return d.withPasswordLoginsEndedStep(DeadlineAdvice).warn("No other user has logged in by password since the rejection.")
+	case d.action.kind == retireAction || t.assumesPasswordLoginsEnded(): // the diagnosis already names this cause
+		return d
+	case t.passwordUnused:
+		return d.withPasswordLoginsEndedStep(unusedDeadlineAdvice)
 	}
-	return d
+	return d.withPasswordLoginsEndedStep(SignerDeadlineAdvice)
 }
 
 // passwordLoginsEnded returns the diagnosis for a user whose token works but whose password is refused. Before password_end_date, it
@@ -51,21 +54,21 @@ func (t messageInput) passwordLoginsEnded() diagnosis {
 	due := t.NextPasswordCheckAt(t.now)
 	triesAgain := !due.IsZero() && !t.HeldIndefinitely(t.now)
 
-	cause := t.loginRejectedClause() + " by password, but accepts the user's token"
-	d := t.withChangedElsewhereRepair(because(cause + t.passwordRefusalCauseClause()).note(t.migrationNote()))
+	cause := "Oracle accepts tokens for " + t.Integration.Username + ", but rejects the password"
+	d := t.withChangedElsewhereRepair(because(cause + t.passwordRefusalCauseClause()).warn(t.migrationNote()))
 	if t.assumesPasswordLoginsEnded() {
 		d = t.withMoveToTokensRepair(because(cause + ". Oracle has probably ended password logins on this pod."))
 		d.step = "If other users' passwords still work, follow the runbook. Otherwise, " + lowerFirst(d.step)
 		if !triesAgain && !t.passwordUnused {
 			d = t.withReleaseAlternative(d)
 		}
-		d = t.withRotationAlternative(d.note(t.isolatedRefusalRepairNote()))
+		d = t.withRotationAlternative(d.warn(t.isolatedRefusalRepairNote()))
 	}
 
 	if triesAgain {
-		d = d.note(fmt.Sprintf("A locked account would look the same, so the engine tries the password once more on %s.", clock.Stamp(due)))
+		d = d.warn(fmt.Sprintf("A locked account would look the same, so the engine tries the password once more on %s.", clock.Stamp(due)))
 	}
-	return d.note(t.tryKnownPasswordsNote(false))
+	return d.warn(t.tryKnownPasswordsNote(false))
 }
 
 // assumesPasswordLoginsEnded reports whether the advice takes the end of password logins as the cause, and not only as a possible one.
@@ -79,11 +82,11 @@ func (t messageInput) withMoveToTokensRepair(d diagnosis) diagnosis {
 	move := "Let applications read tokens from " + t.tokenPath()
 	switch {
 	case t.passwordUnused:
-		return d.do(move+", then retire the password.", t.retireCommand())
+		return d.do(move+", then run the command to retire the password.", t.retireCommand())
 	case t.ReadersLeftRefusedPassword(t.now):
-		return d.do(move+", then retire the password. Applications that used to read the password lose it permanently.", t.retireCommand())
+		return d.do(move+", then run the command to retire the password. Applications that used to read the password lose it permanently.", t.retireCommand())
 	}
-	return d.do(move+". Then run the command, which shows the next step.", t.statusCommand()).note(t.migrationNote())
+	return d.do(move+". Then run the command, which shows the next step.", t.statusCommand()).warn(t.migrationNote())
 }
 
 // passwordRefusalCauseClause returns the end of a sentence that says why Oracle may refuse only the password before password_end_date.
@@ -106,7 +109,7 @@ func (t messageInput) withReleaseAlternative(d diagnosis) diagnosis {
 	if t.ReleaseNeedsCountReset(t.now) {
 		release = t.withStepsWhileAppsStopped(release, resetCountClause+", and "+confirmResetClause, t.target().releaseWithCountReset())
 	}
-	return d.note(release.alternativeRepairText("To release the hold"))
+	return d.warn(release.alternativeRepairText("To release the hold"))
 }
 
 // isolatedRefusalRepairNote returns the repair for the case that Oracle rejects only this user's password, while other users of the pod still

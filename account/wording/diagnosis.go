@@ -2,7 +2,6 @@ package wording
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -15,33 +14,26 @@ import (
 type Advice struct {
 	Message       string   // the effect on applications, the cause and the next step, without commands
 	RepairCommand string   // the safest repair as a shell command, or "" if no command helps
-	Warnings      []string // the sentences that did not fit into Message, and those that offer other commands
+	Warnings      []string // other repairs with their commands, and details that the next step does not depend on
 }
 
-const (
-	// softWordLimit is the number of words up to which further causes and notes are added to a message. The effect, the first cause and the
-	// step are included even if they exceed it.
-	softWordLimit = 62
-	// hardWordLimit is the number of words above which even the first cause moves from the message to the warnings. Steps and risks always
-	// stay in the message.
-	hardWordLimit = 75
-)
-
-// A diagnosis holds the parts of an Advice. Each text consists of whole sentences, or is empty.
+// A diagnosis holds the parts of an Advice. Each text consists of whole sentences, or is empty. All but the warnings become the message,
+// whatever their length. The tests limit that length, and a message that exceeds it has to be reworded.
 type diagnosis struct {
 	effect                string   // what applications notice
 	causes                []string // what is wrong, the most general first
-	alwaysShownCauses     []string // the causes that stay in a message of any length, because they name a risk or a step
+	guess                 string   // the possible causes, if none is known
 	quote                 string   // Oracle's own explanation, as a quotation
 	step                  string   // what a person has to do
 	action                action   // the command that carries out or completes step
 	changePasswordCommand string   // the change-password command, if it can guide the repair; advice then offers step and action in a warning
-	notes                 []string // other repairs and other problems, the most important first
+	notes                 []string // further facts and other problems, the most important first
 	otherWarnings         []string // a sentence for each further warning; they end the message
+	warnings              []string // other repairs and rarely needed details, which a mail does not show
 
 	changePasswordStep      string // the step to show with changePasswordCommand; if empty, repairStep is shown
 	mayBeLock               bool   // whether the account may merely be locked, so that an unlock alone would repair it
-	shortCause              string // a brief cause for the message if all of causes are too long for it
+	lockRisk                string // the one of causes which says that one more failed login may lock the account, or ""
 	followUpStep            string // what remains to do when step is done
 	passwordLoginsEndedStep string // what to do in place of step if Oracle has ended password logins
 }
@@ -57,6 +49,11 @@ func (d diagnosis) do(step string, a action) diagnosis {
 	d.changePasswordStep = ""
 	d.followUpStep = ""
 	return d
+}
+
+// doAndCheck returns d with a step outside Vault, and with the command that checks its result.
+func (d diagnosis) doAndCheck(step string, check action) diagnosis {
+	return d.do(step, check).withFollowUpStep("To check again, run the command.")
 }
 
 // withFollowUpStep returns d with what remains to do after its step.
@@ -91,29 +88,67 @@ func (d diagnosis) withDefaultQuote(quote string) diagnosis {
 
 // withLeadingCause returns d with a more general cause in front.
 func (d diagnosis) withLeadingCause(cause string) diagnosis {
-	d.causes = slices.Concat([]string{cause}, slices.DeleteFunc(slices.Clone(d.causes), func(c string) bool { return c == cause }))
+	d.causes = slices.Concat([]string{cause}, d.withoutCause(cause).causes)
 	return d
 }
 
-// withRequiredCause returns d with a cause that stays in the message, however long that is.
-func (d diagnosis) withRequiredCause(cause string) diagnosis {
-	d.alwaysShownCauses = append(slices.Clip(d.alwaysShownCauses), cause)
+// withoutCause returns d without the given cause.
+func (d diagnosis) withoutCause(cause string) diagnosis {
+	d.causes = slices.DeleteFunc(slices.Clone(d.causes), func(c string) bool { return c == cause })
 	return d
 }
 
-// caution returns d with a risk that a person has to know before the step. The risk always stays in the message, as its first cause. If the
-// action is change-password, whose step is short enough to leave room for two causes, the risk comes second.
+// caution returns d with the risk that one more failed login locks the account. Nothing may distract from the steps that prevent the lock,
+// so the message keeps only the most general cause, and the other causes and all notes become warnings. The risk comes first, unless the
+// action is change-password, whose step is short.
 func (d diagnosis) caution(risk string) diagnosis {
+	d.lockRisk = risk
+	d = d.withoutCause(risk)
+	general := d.causes[:min(1, len(d.causes))]
+	d = d.warn(d.causes[len(general):]...).withoutGuess()
+
 	if d.changePasswordCommand == "" {
-		return d.withLeadingCause(risk).withRequiredCause(risk)
+		d.causes = slices.Concat([]string{risk}, general)
+	} else {
+		d.causes = slices.Concat(general, []string{risk})
 	}
-	d.causes = slices.Insert(slices.Clone(d.causes), min(1, len(d.causes)), risk)
-	return d.withRequiredCause(risk)
+	return d
 }
 
-// note returns d with more notes at the end.
+// withPasswordLoginsEndedStep returns d with the step for the case that Oracle has ended password logins. That step names a cause itself, so
+// it is the only one that a message has beside the risk of a lock.
+func (d diagnosis) withPasswordLoginsEndedStep(step string) diagnosis {
+	if d.lockRisk != "" {
+		d = d.warn(d.withoutCause(d.lockRisk).causes...)
+		d.causes = []string{d.lockRisk}
+	}
+	d.passwordLoginsEndedStep = step
+	return d
+}
+
+// withoutGuess returns d with its guessed causes as a warning, for a message that has something more definite to say.
+func (d diagnosis) withoutGuess() diagnosis {
+	d = d.warn(d.guess)
+	d.guess = ""
+	return d
+}
+
+// note returns d with more sentences after the step. They must have no command, because a message has only one.
 func (d diagnosis) note(notes ...string) diagnosis {
 	d.notes = slices.Concat(d.notes, notes)
+	return d
+}
+
+// warn returns d with more warnings.
+func (d diagnosis) warn(warnings ...string) diagnosis {
+	d.warnings = slices.Concat(d.warnings, warnings)
+	return d
+}
+
+// withoutAsides returns d without its notes and warnings.
+func (d diagnosis) withoutAsides() diagnosis {
+	d.notes = nil
+	d.warnings = nil
 	return d
 }
 
@@ -145,86 +180,41 @@ func WarningsForAgentUsers(warnings []string) []string {
 	return slices.DeleteFunc(slices.Clone(warnings), func(warning string) bool { return strings.HasPrefix(warning, withoutAgentPrefix) })
 }
 
-// advice returns d as an Advice. The message has the effect, the risks, the quotation, the steps and the other warnings, and as many
-// causes and notes as fit. Notes that offer a command are always warnings.
+// advice returns d as an Advice.
 func (d diagnosis) advice() Advice {
 	// If change-password can guide the repair, it becomes the action, and the manual repair becomes a warning.
-	var warnings []string
-	showsRepairStep := d.changePasswordCommand != "" && d.changePasswordStep == ""
 	if d.changePasswordCommand != "" {
 		if d.action.kind != noAction {
-			warnings = append(warnings, withoutAgentPrefix+d.alternativeRepairText("To store the password"))
+			d.warnings = slices.Concat([]string{withoutAgentPrefix + d.alternativeRepairText("To store the password")}, d.warnings)
 		}
-		d = d.do(cmp.Or(d.changePasswordStep, repairStep), unclassifiedAction(d.changePasswordCommand))
+		d = d.do(d.guidedStep(), unclassifiedAction(d.changePasswordCommand))
+	}
+	if d.lockRisk != "" { // notes are added last, so caution cannot move them
+		d = d.warn(d.notes...)
+		d.notes = nil
 	}
 	if d.passwordLoginsEndedStep != "" && d.step != "" {
 		d.step = "Otherwise, " + lowerFirst(d.step)
 	}
 
-	// Fill the message with causes and then notes. What does not fit becomes a warning.
-	var causes, notes, others []string
-	var quote string
-	message := func(more ...string) string {
-		return Paragraph(slices.Concat([]string{d.effect}, causes, []string{quote, d.passwordLoginsEndedStep, d.step, d.followUpStep}, notes, more, others)...)
+	steps := []string{d.passwordLoginsEndedStep, d.step, d.followUpStep}
+	return Advice{
+		Message:       Paragraph(slices.Concat([]string{d.effect}, d.causes, []string{d.guess, d.quote}, steps, d.notes, d.otherWarnings)...),
+		RepairCommand: d.action.command,
+		Warnings:      nonEmptyTexts(d.warnings),
 	}
-	fits := func(text string) bool { return wordCount(message(text)) <= softWordLimit }
-
-	for i, cause := range nonEmptyTexts(d.causes) {
-		if i == 0 || slices.Contains(d.alwaysShownCauses, cause) || fits(cause) {
-			causes = append(causes, cause)
-		} else {
-			warnings = append(warnings, cause)
-		}
-	}
-
-	// The note about change-password, the other warnings and the quotation are added only after the causes, so that their words do not push a
-	// cause out under softWordLimit.
-	others = d.otherWarnings
-	if showsRepairStep && d.mayBeLock {
-		notes = append(notes, unlockIncludedNote)
-	} else if showsRepairStep {
-		notes = append(notes, guidedRepairNote)
-	}
-
-	// A long message loses its causes, the least general first. The reason of the status still names one.
-	for i := len(causes) - 1; i >= 0 && wordCountOutsideBrackets(message()) > hardWordLimit; i-- {
-		if !slices.Contains(d.alwaysShownCauses, causes[i]) {
-			warnings = append(warnings, causes[i])
-			causes = slices.Delete(causes, i, i+1)
-		}
-	}
-	if len(causes) == 0 {
-		causes = []string{d.shortCause}
-	}
-
-	if d.needsPurpose() && wordCountOutsideBrackets(message(d.action.purpose)) <= softWordLimit {
-		notes = append(notes, d.action.purpose)
-	}
-
-	quote = d.quote
-	for _, note := range nonEmptyTexts(d.notes) {
-		hasCommand := strings.Contains(note, commandPrefix)
-		if fits(note) && !hasCommand {
-			notes = append(notes, note)
-		} else {
-			warnings = append(warnings, note)
-		}
-	}
-	return Advice{Message: message(), RepairCommand: d.action.command, Warnings: nonEmptyTexts(warnings)}
 }
 
-// needsPurpose reports whether d has a command that its steps do not explain.
-func (d diagnosis) needsPurpose() bool {
-	return d.action.purpose != "" && d.step != "" && !strings.Contains(d.step+d.followUpStep, "command")
+// guidedStep returns the step that goes with the command change-password.
+func (d diagnosis) guidedStep() string {
+	switch {
+	case d.changePasswordStep != "":
+		return d.changePasswordStep
+	case d.mayBeLock:
+		return Paragraph(repairStep, unlockIncludedNote)
+	}
+	return Paragraph(repairStep, guidedRepairNote)
 }
-
-func wordCount(text string) int { return strings.Count(text, " ") + 1 }
-
-// wordCountOutsideBrackets counts the words of text that are not in parentheses. Parentheses quote a response of any length, which must not
-// push the cause that contains it out of a message.
-func wordCountOutsideBrackets(text string) int { return wordCount(brackets.ReplaceAllString(text, "")) }
-
-var brackets = regexp.MustCompile(` \([^)]*\)`)
 
 // nonEmptyTexts returns the texts that are not empty.
 func nonEmptyTexts(texts []string) []string {

@@ -61,7 +61,7 @@ func DirectoryStatusOf(d account.Directory, h account.DirectoryHealth, l lockout
 		diagnosed = diagnosed.note(directorySecretOld(d).causes...)
 	}
 	if status.Frozen = d.FrozenByPolicy != ""; status.Frozen {
-		diagnosed = diagnosed.note(sentence(FreezeWarning(d.Mount, d.FrozenByPolicy)))
+		diagnosed = diagnosed.warn(sentence(FreezeWarning(d.Mount, d.FrozenByPolicy)))
 	}
 	diagnosed.effect = cmp.Or(diagnosed.effect, directoryEffect(d, status.State))
 	status.Advice = diagnosed.withAdminRequiredNotice(d.Mount).advice()
@@ -146,7 +146,7 @@ func directoryRefused(d account.Directory, h account.DirectoryHealth, hold locko
 	if h.StateOf(d) != account.DirectoryRejected {
 		return because(fmt.Sprintf("Logins of %s failed or got no response%s.", d.UserOrClientID, consequence)).
 			do("If the stored secret is right, "+releaseClause+".", release).
-			note(another)
+			warn(another)
 	}
 
 	// A pod with an outage also rejects the login of a fusion directory, so the advice asks for the directory's password only after a
@@ -158,11 +158,11 @@ func directoryRefused(d account.Directory, h account.DirectoryHealth, hold locko
 	case d.Kind != oracle.FusionDirectory, d.PasswordExpiry.Expired(now), d.PasswordsMayHaveEnded:
 	case hold.RefusedLogins <= 1:
 		return rejected.do("If somebody has changed this user's password, store the new one in Vault. Otherwise, run the command, which lets "+
-			"the engine try the login again.", release).note(another)
+			"the engine try the login again.", release).warn(another)
 	default:
 		step = "If the whole pod was failing, release the hold when the pod works, so that the engine logs in again. Otherwise, " + store + "."
 	}
-	return rejected.do(step, directoryTarget(d).storeSecretAction()).note(offerCommandText("If the stored secret is right", release))
+	return rejected.do(step, directoryTarget(d).storeSecretAction()).warn(offerCommandText("If the stored secret is right", release))
 }
 
 // withDirectoryRemovalAdvice returns diagnosed with the repair for a pod without password logins, if the directory's
@@ -177,7 +177,7 @@ func withDirectoryRemovalAdvice(diagnosed diagnosis, d account.Directory, state 
 		removal := "Oracle may also have ended password logins. Only if Oracle has announced this, remove this directory from its integrations, and " +
 			deletion
 		return diagnosed.withFollowUpStep(Paragraph(diagnosed.followUpStep, removal)).
-			note("You can replace this directory with one of the type identity_domain, which needs no password.")
+			warn("You can replace this directory with one of the type identity_domain, which needs no password.")
 	}
 	return diagnosed
 }
@@ -191,5 +191,5 @@ func withDirectoryCountReset(diagnosed diagnosis, d account.Directory, h account
 	}
 
 	return diagnosed.do(sentence(resetCountClause+", then enter the right password"), directoryTarget(d).enterPasswordAction(countResetField)).
-		note(offerCommandText("If the stored password is right after all", release))
+		warn(offerCommandText("If the stored password is right after all", release))
 }

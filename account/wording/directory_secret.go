@@ -58,7 +58,7 @@ func directoryRotationFailed(d account.Directory, now time.Time) diagnosis {
 func directoryExpiryUnknown(d account.Directory) diagnosis {
 	return undated(d.UserOrClientID, d.PasswordExpiry.Expiry, directoryTarget(d)).
 		withEffect("Applications are not affected, but rotations may stop.").
-		note(offerCommandText("To replace the password", rotateDirectoryAction(d.Mount, d.Name)), acceptUnknownExpiryNote(directoryTarget(d)))
+		warn(offerCommandText("To replace the password", rotateDirectoryAction(d.Mount, d.Name)), acceptUnknownExpiryNote(directoryTarget(d)))
 }
 
 // directorySecretOld returns the diagnosis for a directory whose client secret is near or past the policy's limit.

@@ -62,7 +62,7 @@ func (t messageInput) diagnoseWithSafeRepair() diagnosis {
 	d := t.withRetirementAlternative(t.diagnoseReason())
 	repaired := t.withoutRefusedRotation(t.withActionThatSends(t.withoutFutileLogin(t.withNearLockoutRepair(d))))
 	if t.prefersRetirement() {
-		return t.withRetirementRepair(d).note(t.repairInsteadOfRetireNote(repaired))
+		return t.withRetirementRepair(d).warn(t.repairInsteadOfRetireNote(repaired))
 	}
 	return t.withPasswordLoginsEndAdvice(repaired)
 }
@@ -79,19 +79,23 @@ func (t messageInput) diagnose() diagnosis {
 
 	d := t.withStaleStatusCaveats(t.diagnoseWithSafeRepair().withEffect(t.impactText()))
 	d.otherWarnings = t.otherWarnings()
-	return t.withDirectoryProblemNote(d.note(t.standbyExpiryNote(), t.migrationNoteIfTokensWork())).
-		note(t.releaseWholePodAdvice(), t.outrankedProblemNote()).
-		withAdminRequiredNotice(t.Mount)
+	d = d.note(t.standbyExpiryNote()).warn(t.migrationNoteIfTokensWork())
+	return t.withOutrankedProblem(t.withDirectoryProblemNote(d).warn(t.releaseWholePodAdvice())).withAdminRequiredNotice(t.Mount)
 }
 
-// outrankedProblemNote returns the cause of a problem with a module or the host, if the verdict shows an expiry or an imminent lock instead.
-func (t messageInput) outrankedProblemNote() string {
-	other, found := t.HiddenModuleOrHostWarning(t.verdict, t.record, t.now)
+// withOutrankedProblem returns d with the cause of a problem with a module or the host, if the verdict shows an expiry or an imminent lock
+// instead.
+func (t messageInput) withOutrankedProblem(d diagnosis) diagnosis {
+	verdict, found := t.HiddenModuleOrHostWarning(t.verdict, t.record, t.now)
 	if !found {
-		return ""
+		return d
 	}
-	d := inputFor(t.Snapshot, other, t.now).diagnoseReason()
-	return Paragraph(d.causes[0], d.quote)
+
+	other := inputFor(t.Snapshot, verdict, t.now).diagnoseReason()
+	if t.verdict.Severity == account.SeverityWarning { // otherWarnings already names the problem in the message
+		return d.warn(Paragraph(other.causes[0], other.quote))
+	}
+	return d.note(other.causes[0], other.quote)
 }
 
 // withStaleStatusCaveats returns d with the reasons why the status may be outdated: failing storage, or a last check without a result. The
@@ -99,12 +103,12 @@ func (t messageInput) outrankedProblemNote() string {
 func (t messageInput) withStaleStatusCaveats(d diagnosis) diagnosis {
 	// If the verdict is only a warning, otherWarnings already mentions the failing storage.
 	if t.StorageFailing && t.verdict.Severity != account.SeverityWarning {
-		d.notes = slices.Concat([]string{storageCause}, d.notes)
+		d.notes = slices.Concat([]string{"Vault's storage refuses writes, which stops checks."}, d.notes)
 	}
 	if failed := inconclusiveCheckText(t.Snapshot, t.record, t.verdict); failed != "" {
 		d.effect = failed
-		if !t.Hold(t.now).Held && !t.ChecksBarred() {
-			d.action = cmp.Or(d.action, t.checkCommand())
+		if d.action.kind == noAction && !t.Hold(t.now).Held && !t.ChecksBarred() {
+			d = d.doAndCheck(d.step, t.checkCommand())
 		}
 	}
 	return d
@@ -124,7 +128,7 @@ func (t messageInput) withNearLockoutRepair(d diagnosis) diagnosis {
 	case t.Integration.NoPassword:
 		return t.withStoppedTokenChecksRepair(d)
 	case t.Integration.Directory != "" && t.Ledger.AtLastAttempt(t.now):
-		return t.withOneAttemptLeftRepair(d).caution(lastAttemptCause).note("If the directory is wrong, remove it from the integration.")
+		return t.withOneAttemptLeftRepair(d).caution(lastAttemptCause).warn("If the directory is wrong, remove it from the integration.")
 	case t.PasswordLoginsEnded(), !t.ReleaseNeedsCountReset(t.now):
 	case d.action.kind == rotateAction && !t.RotationNeedsCountReset(t.now):
 		return d.caution(mayLockCause)
@@ -160,14 +164,14 @@ func (t messageInput) withCountResetRepair(d diagnosis) diagnosis {
 		d = t.withOnlyVaultRefusedCaveat(t.withManualPasswordRepair(d, resetCountClause+", and "+enterValid, t.target().enterPasswordAction(countResetField))).
 			caution(mayLockCause)
 		// The stored password may be right although no person knows it, so offer a command that does not ask for it.
-		if right := t.offerReleaseText("If the stored password is right"); !slices.Contains(d.notes, right) {
-			d = d.note(right)
+		if right := t.offerReleaseText("If the stored password is right"); !slices.Contains(d.warnings, right) {
+			d = d.warn(right)
 		}
 		return d
 	}
 	d = t.withStepsWhileAppsStopped(d, resetCountClause+", and "+confirmResetClause, t.target().releaseWithCountReset()).caution(mayLockCause)
 	adopt := t.target().reconcile(adoptAction, "action=adopt", "password=@FILE", countResetField)
-	d.notes = slices.Concat([]string{offerCommandText("If another password is valid", adopt)}, d.notes)
+	d.warnings = slices.Concat([]string{offerCommandText("If another password is valid", adopt)}, d.warnings)
 	return t.withAdviceIfReleaseFailed(d)
 }
 
@@ -242,17 +246,17 @@ func (t messageInput) unexplainedRefusal() diagnosis {
 	if t.PointsToSignOnPolicy() && !t.PasswordLoginsMayHaveEnded(t.now) {
 		d := because(t.loginRejectedClause() + ", but the directory counted no failed login. The likely cause is an outage, location-based access or a " +
 			"second factor (MFA).")
-		return t.withUnexplainedRefusalRepair(d).note(t.tryKnownPasswordsNote(false))
+		return t.withUnexplainedRefusalRepair(d).warn(t.tryKnownPasswordsNote(false))
 	}
 
 	d := because(t.loginRejectedClause() + ".")
 	// Leave out the guessed causes if Oracle has explained the refusal, or may have ended password logins.
 	if t.oracleRefusalQuote() != "" || t.PasswordLoginsMayHaveEnded(t.now) {
-		return t.withUnexplainedRefusalRepair(d).note(t.tryKnownPasswordsNote(false))
+		return t.withUnexplainedRefusalRepair(d).warn(t.tryKnownPasswordsNote(false))
 	}
 
-	d.causes = append(d.causes, "The cause may be a locked or disabled account, or a changed or expired password.")
-	return t.withUnexplainedRefusalRepair(d).note(t.tryKnownPasswordsNote(false), otherRefusalCausesNote)
+	d.guess = "The cause may be a locked or disabled account, or a changed or expired password."
+	return t.withUnexplainedRefusalRepair(d).warn(t.tryKnownPasswordsNote(false), otherRefusalCausesNote)
 }
 
 // otherRefusalCausesNote names the causes of a 401 that have nothing to do with the password or the account.
@@ -261,7 +265,7 @@ const otherRefusalCausesNote = "Other possible causes are a sign-on policy that 
 // refusedPastAge returns the diagnosis for a 401 to a password that is older than its maximum age.
 func (t messageInput) refusedPastAge() diagnosis {
 	d := because(t.loginRejectedClause() + ", whose password probably expired on " + t.ExpiryTimeText() + ".")
-	return t.withExpiredPasswordRepair(d).note(t.tryKnownPasswordsNote(true))
+	return t.withExpiredPasswordRepair(d).warn(t.tryKnownPasswordsNote(true))
 }
 
 // storageCause is the cause in the status of a mount whose storage refuses writes.
@@ -271,7 +275,7 @@ const storageCause = "Vault's storage refuses the engine's writes, so the engine
 func (t messageInput) unlocked() diagnosis {
 	d := because(t.unlockDelayCause())
 	if ended := t.expiredOrReplacedCause(); ended != "" {
-		return t.withExpiredOrReplacedRepair(d.withLeadingCause(sentence(ended))).note(t.tryKnownPasswordsNote(false))
+		return t.withExpiredOrReplacedRepair(d.withLeadingCause(sentence(ended))).warn(t.tryKnownPasswordsNote(false))
 	}
 
 	until, waiting := t.Ledger.ActiveUnlockDelayEnd(t.Policy.Limits, t.now)
@@ -287,10 +291,10 @@ func (t messageInput) unlocked() diagnosis {
 
 	d = t.withAdviceIfReleaseFailed(d)
 	if waiting && !t.Ledger.RefusedSince(t.Ledger.UnblockedAt) {
-		d = d.note(t.earlyReleaseOfferText())
+		d = d.warn(t.earlyReleaseOfferText())
 	}
 	return t.withRotationAlternative(
-		d.note(offerCommandText("If you know that the stored password is wrong", t.target().storeFromFileAction()), t.tryKnownPasswordsNote(false)))
+		d.warn(offerCommandText("If you know that the stored password is wrong", t.target().storeFromFileAction()), t.tryKnownPasswordsNote(false)))
 }
 
 // waitAfterUnlockStep returns the step for the time in which Oracle may refuse logins after an unlock.

@@ -322,7 +322,7 @@ func TestRotationMessages(t *testing.T) {
 			[]accounttest.Change{unresolved},
 			[]string{
 				"password of API_GL is valid after a rotation",
-				"Neither the new password nor the previous password works",
+				"Neither the new nor the previous password works",
 				"erp/reconcile/gl action=use_pending`", "use_current", "action=adopt password=-)>",
 			},
 			"use_previous",
@@ -333,11 +333,11 @@ func TestRotationMessages(t *testing.T) {
 			"",
 		},
 		"not settled, the budget is spent": {
-			[]accounttest.Change{unresolved, accounttest.WithRefusals(2)}, []string{"login_failure_budget is used up"}, "Neither",
+			[]accounttest.Change{unresolved, accounttest.WithRefusals(2)}, []string{"login_failure_budget allows no further login"}, "Neither",
 		},
 		"not settled, spent without a 401": {
 			[]accounttest.Change{unresolved, accounttest.WithLedger(accounttest.LostTwice)},
-			[]string{"login_failure_budget is used up"},
+			[]string{"login_failure_budget allows no further login"},
 			"Neither",
 		},
 		"not settled, and locked": {

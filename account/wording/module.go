@@ -77,7 +77,7 @@ func MissingAccessText(findings []oracle.Finding) string {
 func (t messageInput) moduleForbidden() diagnosis {
 	return because(fmt.Sprintf("%s has no privilege for %s.", t.Integration.Username, ForbiddenModulesText(t.record.Modules))).
 		withDefaultQuote(QuoteForbidden(t.record.Modules)).
-		do(sentence(privilegeAdvice), t.checkCommand())
+		doAndCheck(sentence(privilegeAdvice), t.checkCommand())
 }
 
 func (t messageInput) allModulesForbidden() diagnosis {
@@ -88,7 +88,7 @@ func (t messageInput) allModulesForbidden() diagnosis {
 	return because(fmt.Sprintf("%s. %s has no privilege for %s.",
 		answers, t.Integration.Username, ForbiddenModulesText(t.record.Modules))).
 		withDefaultQuote(QuoteForbidden(t.record.Modules)).
-		do(sentence(privilegeAdvice), t.checkCommand()).note(LocationAdvice, FileTransferAdvice)
+		doAndCheck(sentence(privilegeAdvice), t.checkCommand()).warn(LocationAdvice, FileTransferAdvice)
 }
 
 // NotFoundModulesText lists the modules whose resources do not exist, each with the first path that was requested for it.
@@ -108,7 +108,7 @@ func (t messageInput) moduleMissing() diagnosis {
 }
 
 func (t messageInput) moduleError() diagnosis {
-	return because("The module "+failedModulesText(t.record.Modules)+".").do(sentence(moduleErrorAdvice), t.checkCommand())
+	return because("The module "+failedModulesText(t.record.Modules)+".").doAndCheck(sentence(moduleErrorAdvice), t.checkCommand())
 }
 
 // moduleErrorAdvice is the next step for a module that gave no usable answer.

@@ -60,7 +60,7 @@ func (t messageInput) diagnoseLockedOrInactive(problem, steps string) diagnosis 
 	} else {
 		steps += ", and " + checkClause
 	}
-	return t.withStepsWhileAppsStopped(d, steps, t.checkCommand()).note(t.earlyReleaseOfferText())
+	return t.withStepsWhileAppsStopped(d, steps, t.checkCommand()).warn(t.earlyReleaseOfferText())
 }
 
 func (t messageInput) mustChange() diagnosis {
@@ -94,7 +94,7 @@ func (t messageInput) noSuchUser() diagnosis {
 		return t.withManualPasswordRepair(d, "create the user again in Fusion with its roles, and store its password", t.target().enterPasswordAction()).
 			withStepForChangePassword(repairStep + " If the user was deleted, create it again with its roles when the command asks you to set " +
 				"a password in Fusion.").
-			note("If the user was renamed, " + usernameAdvice + ".")
+			warn("If the user was renamed, " + usernameAdvice + ".")
 	}
 
 	return because(fmt.Sprintf("The directory named %s does not know the user %s.", t.Integration.Directory, t.Integration.Username)).
@@ -105,7 +105,7 @@ func (t messageInput) setBySomebodyElse() diagnosis {
 	status, _, _ := t.UserStatus()
 	d := because(fmt.Sprintf("%s set another password for %s on %s.",
 		passwordSetterText(t.Snapshot), t.Integration.Username, clock.Stamp(status.PasswordSetAt)))
-	return t.withChangedElsewhereRepair(d).note(t.tryKnownPasswordsNote(true))
+	return t.withChangedElsewhereRepair(d).warn(t.tryKnownPasswordsNote(true))
 }
 
 func (t messageInput) wrongPassword() diagnosis {
@@ -114,7 +114,7 @@ func (t messageInput) wrongPassword() diagnosis {
 	}
 
 	d := because(t.loginRejectedClause() + ", and the directory shows no other problem, so the password is probably wrong.")
-	return t.withUnexplainedRefusalRepair(d).note(t.tryKnownPasswordsNote(false), otherRefusalCausesNote)
+	return t.withUnexplainedRefusalRepair(d).warn(t.tryKnownPasswordsNote(false), otherRefusalCausesNote)
 }
 
 func (t messageInput) foreignLogins() diagnosis {
@@ -170,7 +170,7 @@ func (t messageInput) withDirectoryProblemNote(d diagnosis) diagnosis {
 	case d.action.kind == noAction && d.step == "":
 		d.action = read
 	case d.action.kind != readDirectoryAction:
-		d = d.note(offerCommandText("To see what the directory needs", read))
+		d = d.warn(offerCommandText("To see what the directory needs", read))
 	}
 	return d
 }

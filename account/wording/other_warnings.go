@@ -32,7 +32,7 @@ func (t messageInput) shortWarningText() string {
 	case account.ReasonHostNotAllowed:
 		return "The host is missing from allowed_hosts"
 	case account.ReasonModuleForbidden:
-		return "A privilege is missing for the module " + moduleNamesWithResult(t.record.Modules, oracle.NoPrivilege)
+		return "A privilege for " + moduleNamesWithResult(t.record.Modules, oracle.NoPrivilege) + " is missing"
 	case account.ReasonModuleNotFound:
 		return "The pod lacks the module " + moduleNamesWithResult(t.record.Modules, oracle.Missing)
 	case account.ReasonModuleError:
@@ -59,7 +59,7 @@ func (t messageInput) shortWarningText() string {
 		}
 		return "The configuration has a problem"
 	case account.ReasonStorageFailing:
-		return "Vault's storage refuses the engine's writes"
+		return "Vault's storage refuses writes"
 	}
 	return "The warning " + string(t.verdict.Reason) + " holds"
 }

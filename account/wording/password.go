@@ -54,7 +54,7 @@ func (t messageInput) withRotationRepair(d diagnosis, step string) diagnosis {
 		return d.do(fmt.Sprintf("Fix the directory %s first, so that it can set a new password. The command shows what the directory needs.",
 			i.Directory), t.readDirectoryCommand())
 	case t.Standby != nil && i.Rotation.Phase == account.PhaseUnverified:
-		step = "Finish the rotation that has begun, because no password can be stored before it ends."
+		step = "Run the command to finish the rotation that has begun, because no password can be stored before it ends."
 	case len(lacking) > 0:
 		return t.withStandbyAccessRepair(d, lacking)
 	case record.LastLoginResult == account.LoginAccepted && record.InconclusiveCheckCount > 0:
@@ -91,7 +91,7 @@ func (t messageInput) withRotationAlternativeIf(d diagnosis, condition string) d
 	if t.RotationEndsCopies(t.now) || t.RotationEndsCachedPassword(t.now) {
 		rotate = rotateCommand(t.Snapshot, forceField)
 	}
-	return d.note(offerCommandText(condition+", after which applications with a copy of "+ended+" fail", rotate))
+	return d.warn(offerCommandText(condition+", after which applications with a copy of "+ended+" fail", rotate))
 }
 
 // withoutRefusedRotation returns d, but replaces a rotation that rotate/ would refuse without a confirmation.
@@ -125,9 +125,9 @@ func (t messageInput) storeManualPasswordNote() string {
 func (t messageInput) withReplacePasswordRepair(d diagnosis, step string) diagnosis {
 	switch r := t.Integration.Rotation; {
 	case t.prefersRotation():
-		return t.withRotationRepair(d, step).note(t.storeManualPasswordNote())
+		return t.withRotationRepair(d, step).warn(t.storeManualPasswordNote())
 	case r.Pair && t.canRotate() && r.Error != account.PolicyRefused:
-		return t.withRotationRepair(d, pairRotationWithCopiesStep(t.pairUsers())).note(t.storeManualPasswordNote())
+		return t.withRotationRepair(d, pairRotationWithCopiesStep(t.pairUsers())).warn(t.storeManualPasswordNote())
 	case t.record.LastLoginResult == account.LoginAccepted && !t.Ledger.ShowsProblem():
 		return t.withRotationAlternative(t.withManualChangeBeforeExpiry(d).withStepForChangePassword(expiryStep))
 	}
@@ -185,9 +185,9 @@ func (t messageInput) withUnexplainedRefusalRepair(d diagnosis) diagnosis {
 	switch {
 	case t.Integration.Rotation.Pair && t.prefersRotation() && !t.pairRotationMayBreakApps() && !t.directoryNeedsRepair():
 		stopped := t.withStepsWhileAppsStopped(d, first+"run the command to rotate the password", rotateCommand(t.Snapshot))
-		return t.withRotationRepair(d, Paragraph(stopped.step, stopped.followUpStep)).note(right, t.storeManualPasswordNote())
+		return t.withRotationRepair(d, Paragraph(stopped.step, stopped.followUpStep)).warn(right, t.storeManualPasswordNote())
 	case !t.ApplicationsFollowRotations() || !t.Integration.Rotation.AnyPasswordEverWorked:
-		return t.withRotationAlternative(t.withManualPasswordRepair(d, first+enterValid, t.target().enterPasswordAction()).note(right))
+		return t.withRotationAlternative(t.withManualPasswordRepair(d, first+enterValid, t.target().enterPasswordAction()).warn(right))
 	case t.changePasswordReplacesRelease(), t.changePasswordCommandHelps() && t.ReleaseNeedsCountReset(t.now):
 		// change-password can keep the stored password, so it helps even if no person knows that password.
 		return t.withOnlyVaultRefusedCaveat(t.withEnterPasswordRepair(d, first))
@@ -195,7 +195,7 @@ func (t messageInput) withUnexplainedRefusalRepair(d diagnosis) diagnosis {
 		first = unlockAndWait
 	}
 	return t.withRotationAlternative(
-		t.withAdviceIfReleaseFailed(t.withStepsWhileAppsStopped(d, first+releaseClause, release)).note(t.storeManualPasswordNote()))
+		t.withAdviceIfReleaseFailed(t.withStepsWhileAppsStopped(d, first+releaseClause, release)).warn(t.storeManualPasswordNote()))
 }
 
 // changePasswordReplacesRelease reports whether to recommend change-password instead of a release, because Oracle has rejected a release
@@ -224,11 +224,10 @@ func (t messageInput) withOnlyVaultRefusedCaveat(d diagnosis) diagnosis {
 // helped. The clause first begins the steps.
 func (t messageInput) withEnterPasswordRepair(d diagnosis, first string) diagnosis {
 	d = t.withManualPasswordRepair(d, first+"enter the valid password"+t.ifPasswordUnknownAdvice(), t.target().enterPasswordAction())
-	return t.withRotationAlternativeIf(d.note(t.offerReleaseText("If the stored password is right")), ifPasswordUnknownClause)
+	return t.withRotationAlternativeIf(d.warn(t.offerReleaseText("If the stored password is right")), ifPasswordUnknownClause)
 }
 
-// withAdviceIfReleaseFailed returns d with advice on what to try next, if Oracle still rejects a managed integration after a release. The
-// advice precedes the guessed causes, which may then no longer fit into the message.
+// withAdviceIfReleaseFailed returns d with advice on what to try next, if Oracle still rejects a managed integration after a release.
 func (t messageInput) withAdviceIfReleaseFailed(d diagnosis) diagnosis {
 	stillRefused := t.record.LastLoginResult == account.LoginRefused && t.Ledger.StillRefusedAfterRelease(t.Policy.Limits)
 	if !t.ApplicationsFollowRotations() || !stillRefused {
@@ -239,20 +238,23 @@ func (t messageInput) withAdviceIfReleaseFailed(d diagnosis) diagnosis {
 	if t.canRotate() {
 		lastResort = "request a rotation"
 	}
-	cause := "Oracle still rejects " + t.Integration.Username + "."
-	next := "If applications fail too, store the valid password. If nobody knows the password, " + lastResort + "."
+	next := "If applications fail too, store the valid password."
+	ifUnknown := "If nobody knows the password, " + lastResort + "."
 	if t.Standby != nil && t.canRotate() && t.directoryNeedsRepair() { // a pair's passwords are generated, so no person can store the valid one
 		next = "If applications fail too, fix the directory " + t.Integration.Directory + ", and request a rotation."
+		ifUnknown = ""
 	}
+
+	cause := "Oracle still rejects " + t.Integration.Username + "."
+	d = d.withoutGuess().withoutCause(t.loginRejectedClause() + ".")
 	if !t.SuspectsPasswordLoginsEnded(t.now) {
-		cause += " " + next
-		return d.withLeadingCause(cause).withRequiredCause(cause)
+		return d.withLeadingCause(Paragraph(cause, next, ifUnknown))
 	}
 
 	// Oracle may have ended password logins. Append the advice to the step, so that it follows the advice to move to tokens, which does not
 	// replace a password that may be valid.
 	d.step = Paragraph(d.step, next)
-	return d.withLeadingCause(cause)
+	return d.withLeadingCause(cause).warn(ifUnknown)
 }
 
 // pairRotationMayBreakApps reports whether rotating a pair could break applications that still work. If t describes the standby, they may
@@ -288,13 +290,14 @@ func (t messageInput) withStandbyRepairFirst(d diagnosis) diagnosis {
 	must := "A rotation needs the standby account " + t.Standby.Integration.Username + ", but "
 	wait := unlockWaitText(t.Snapshot)
 	signIn := Paragraph("First lock and unlock the account or sign in once with its password.", wait)
+	const thenRun = "Then run the command to continue with the rotation."
 	switch denial := l.ObservedDenial(); {
 	case denial == lockout.DenyLocked:
-		d.step = Paragraph(must+"it is locked. First unlock the user.", wait)
+		d.step = Paragraph(must+"it is locked. First unlock the user.", wait, thenRun)
 	case denial != lockout.Allowed:
-		d.step = must + "one more failed login locks it. " + signIn
+		d.step = Paragraph(must+"one more failed login locks it.", signIn, thenRun)
 	case status.Active == oracle.No:
-		d.step = Paragraph(must+"it is not active. First activate or unlock the user.", wait)
+		d.step = Paragraph(must+"it is not active. First activate or unlock the user.", wait, thenRun)
 	case t.RotationNeedsCountReset(t.now):
 		return d.do(must+"its last four logins failed. "+signIn, targetOf(*t.Standby).releaseWithCountReset())
 	}

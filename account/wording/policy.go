@@ -162,7 +162,7 @@ func ConfigurationWarnings(s account.Snapshot, now time.Time) (warnings []string
 	}
 
 	d := ownConfigurationTrouble(s)
-	return slices.Concat(warnings, d.causes, d.notes)
+	return slices.Concat(warnings, d.causes, d.warnings)
 }
 
 // configurationTrouble returns the diagnosis for the reason configuration_trouble. The integration's own problems come first, because the
@@ -186,7 +186,7 @@ func ownConfigurationTrouble(s account.Snapshot) diagnosis {
 	}
 	for _, violation := range s.EntryValidationMessages {
 		if strings.Contains(violation, commandPrefix) {
-			d = d.note(s.Mount.Fill(violation))
+			d = d.warn(s.Mount.Fill(violation))
 		} else {
 			d.causes = append(d.causes, violation)
 		}

@@ -178,9 +178,7 @@ func (t messageInput) diagnosePodOrEngineReason() diagnosis {
 	case account.ReasonUnconfirmed:
 		return t.rotationUnconfirmed()
 	case account.ReasonRotationStopped:
-		d := t.scheduledRotationFailed()
-		d.shortCause = sentence(t.shortWarningText())
-		return d
+		return t.scheduledRotationFailed()
 	case account.ReasonStandbyTrouble:
 		return t.standbyTrouble()
 	case account.ReasonConfigurationTrouble:

@@ -35,7 +35,7 @@ func (t commandTarget) withUnresolvedRotationRepair(d diagnosis, hasPrevious boo
 	}
 	named += ", or action=adopt with password=@FILE for a password that was set by hand."
 	return d.do("Look at the account in Fusion, unlock it if necessary, and set a new password. Then run the command, and enter the new password.",
-		t.enterPasswordAction()).note(named)
+		t.enterPasswordAction()).warn(named)
 }
 
 // unverifiedRotationEffect returns the sentence that says which password applications read while a rotation is not verified.
@@ -60,7 +60,7 @@ func (t messageInput) rotationUnverified() diagnosis {
 		step = Paragraph(sentence(t.stopFailingAppsClause()+" until the engine has logged in"), step)
 		if t.PasswordWithheld(t.now) == account.NotWithheld {
 			const unchanged = "If applications can still log in after some minutes, Oracle has changed nothing. In that case"
-			d = d.note(offerLoginClause(t.Snapshot, unchanged, t.target().choosePassword(account.UseCurrent), t.now) + ".")
+			d = d.warn(offerLoginClause(t.Snapshot, unchanged, t.target().choosePassword(account.UseCurrent), t.now) + ".")
 		}
 	}
 	return t.withStandbyRepairFirst(d.do(step, targetOf(rotating).release()))
@@ -81,8 +81,7 @@ func (t messageInput) rotationUnsettled() diagnosis {
 			do("Run the command to release the hold, so that the engine finds out now.", release)
 	}
 	return because(unconfirmed+", and no login has shown yet which password is valid.").
-		do("Check whether the pod is up and the account is unlocked.", release).
-		note(rotationResumeTimeText(t.Snapshot, t.now))
+		do(Paragraph("Check whether the pod is up and the account is unlocked.", rotationResumeTimeText(t.Snapshot, t.now)), release)
 }
 
 func (t messageInput) rotationUnconfirmed() diagnosis {
@@ -135,15 +134,14 @@ func (t messageInput) standbyTrouble() diagnosis {
 	}
 	other := inputFor(standby, account.Judge(standby, t.now), t.now)
 	other.pairCurrentUsername = t.Integration.Username
-	d := other.diagnoseWithSafeRepair()
-	d.notes = nil // the standby's own status shows these notes
+	d := other.diagnoseWithSafeRepair().withoutAsides() // the standby's own status shows them
 	return d.withLeadingCause(fmt.Sprintf("The next rotation cannot switch to the standby account %s.", standby.Integration.Username))
 }
 
 // withStandbyAccessRepair returns d with the repair for a standby account that has less access to the modules than the current account.
 func (t messageInput) withStandbyAccessRepair(d diagnosis, lacking []oracle.Finding) diagnosis {
 	lack := fmt.Sprintf("Rotations wait, because the standby account %s %s.", t.Standby.Integration.Username, MissingAccessText(lacking))
-	return d.do(Paragraph(lack, QuoteForbidden(lacking))+" Give the standby account the roles and the data access of "+t.Integration.Username+" in "+
+	return d.doAndCheck(Paragraph(lack, QuoteForbidden(lacking))+" Give the standby account the roles and the data access of "+t.Integration.Username+" in "+
 		"Fusion.", t.checkCommand())
 }
 
@@ -151,7 +149,7 @@ func (t messageInput) withStandbyAccessRepair(d diagnosis, lacking []oracle.Find
 func cannotSettleText(s account.Snapshot, now time.Time) string {
 	switch s.AccountToRotate().AllowLogin(lockout.BySettling, now).Denial {
 	case lockout.DenyHeldForPerson, lockout.DenyUnansweredTooOften:
-		return "The policy's login_failure_budget is used up, so the engine does not log in again."
+		return "The policy's login_failure_budget allows no further login."
 	case lockout.DenyRefusedInARow:
 		return mayLockCause
 	case lockout.DenyLocked:
@@ -159,7 +157,7 @@ func cannotSettleText(s account.Snapshot, now time.Time) string {
 	case lockout.DenyLastAttempt:
 		return lastAttemptCause
 	case lockout.Allowed, lockout.DenyHeld, lockout.DenyOperatorBudget, lockout.DenyPasswordRefused, lockout.DenyRotationUnderWay:
-		return "Neither the new password nor the previous password works."
+		return "Neither the new nor the previous password works."
 	default:
 		return "No login is allowed now."
 	}

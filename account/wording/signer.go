@@ -25,7 +25,7 @@ func SignerAdvice(mount shell.Mount, name string, s account.Signer, now time.Tim
 }
 
 func (s signerInput) checkCommand() action {
-	return action{kind: otherAction, command: s.mount.Write("signers/" + s.name + "/check"), purpose: "To test the signer again, run the command."}
+	return unclassifiedAction(s.mount.Write("signers/" + s.name + "/check"))
 }
 
 // certificateCommand returns the command that shows the certificate, and the steps to import it.
@@ -124,7 +124,7 @@ func (s signerInput) unreachable() diagnosis {
 		step = "Find the other clients that use up the domain's rate limit."
 	}
 	return because(fmt.Sprintf("The identity domain %s (%s).", cause, s.Health.Detail)).
-		do(step, s.checkCommand())
+		doAndCheck(step, s.checkCommand())
 }
 
 // NoTrialUserAdvice returns the advice for a signer whose key cannot be tested, because there is no user to request a token for.
@@ -192,12 +192,12 @@ func (s signerInput) refusal(opening string) diagnosis {
 		cause += " (" + s.Health.Detail + ")"
 	}
 
-	d := because(opening+", "+cause+".").do(step, s.checkCommand())
+	d := because(opening+", "+cause+".").doAndCheck(step, s.checkCommand())
 	// The step for a wrong scope is the only one that does not mention the certificate, so it needs no command to show it.
 	if s.Health.Refusal == oracle.ScopeRefused {
 		return d
 	}
-	return d.note(offerCommandText("To see the certificate", s.certificateCommand()))
+	return d.warn(offerCommandText("To see the certificate", s.certificateCommand()))
 }
 
 // diagnoseNextKey returns the diagnosis for the signer's next key, or an empty one if none is due yet.

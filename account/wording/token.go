@@ -26,8 +26,7 @@ func (t messageInput) diagnoseSignerTokenReason() diagnosis {
 	case account.ReasonSignerDisabled:
 		return t.signer().disabled()
 	case account.ReasonSignerTrouble:
-		d := t.signer().diagnose()
-		d.notes = nil // the signer's own status shows these notes
+		d := t.signer().diagnose().withoutAsides() // the signer's own status shows them
 		return d.note(fmt.Sprintf("This concerns all integrations of the signer %s.", t.Token.SignerName))
 	case account.ReasonCertificateExpiring:
 		return because(fmt.Sprintf("The certificate of the signer %s expires on %s, and the identity domain does not trust the next certificate yet.",
@@ -52,8 +51,8 @@ func (t messageInput) tokenNotIssued() diagnosis {
 		step += " Before an unlock, " + t.stopFailingAppsClause() + " until the engine has logged in."
 	}
 	return because(fmt.Sprintf("The identity domain issues no token for %s (%s).", t.Integration.Username, t.record.FailureDetail)).
-		do(step, t.checkCommand()).
-		note("The engine tries again at each check, and at least every hour.")
+		doAndCheck(step, t.checkCommand()).
+		warn("The engine tries again at each check, and at least every hour.")
 }
 
 // tokenNeverChecked returns the diagnosis for a token that no check has sent to the pod.
@@ -115,10 +114,10 @@ func (t messageInput) tokenRefused() diagnosis {
 	case denial == lockout.DenyRefusedInARow:
 		return d.do(Paragraph(step, t.countResetStepForToken()), t.target().releaseWithCountReset()).note(tokensHeldClause + ".")
 	case denial == lockout.DenyLastAttempt:
-		return d.do(step+" Stop the client whose logins fail, then lock and unlock the user.", t.checkCommand()).note(tokensHeldClause + ".")
+		return d.doAndCheck(step+" Stop the client whose logins fail, then lock and unlock the user.", t.checkCommand()).note(tokensHeldClause + ".")
 	case t.TokenChecksSuspended():
 		return d.do(step, t.target().release()).note("The engine tries again after the next login by password, or at once if you run the command.")
 	}
 
-	return d.do(step, t.checkCommand()).note("The engine tries again after an hour, then at longer intervals.")
+	return d.doAndCheck(step, t.checkCommand()).note("The engine tries again after an hour, then at longer intervals.")
 }

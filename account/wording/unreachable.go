@@ -15,13 +15,13 @@ import (
 // noAnswer returns the diagnosis for a pod that gives no usable answer.
 func (t messageInput) noAnswer() diagnosis {
 	cause, next := podUnreachableClauses(t.verdict.Reason, t.Integration.ServerURL, t.record.FailureDetail)
-	d := because(cause+".").do(sentence(next), t.checkCommand())
+	d := because(cause+".").doAndCheck(sentence(next), t.checkCommand())
 	mayHaveNewCA := t.verdict.Reason == account.ReasonTLSFailure && unknownAuthority(t.record.FailureDetail)
 	// Writing ca_cert directly needs the password, so offer a move, which does not.
 	if name := t.Integration.Name; mayHaveNewCA && !t.Integration.NoPassword {
 		permit := t.Mount.Write("moves/"+name, "server_url="+shell.Pod(t.Integration.ServerURL), "new_ca_cert=@FILE")
-		d = d.do("Check server_url. If the pod has a new CA, an administrator must permit a move of the integration with new_ca_cert.", d.action).
-			note(offerCommandText("To permit the move as an administrator", unclassifiedAction(permit)),
+		d = d.doAndCheck("Check server_url. If the pod has a new CA, an administrator must permit a move of the integration with new_ca_cert.", d.action).
+			warn(offerCommandText("To permit the move as an administrator", unclassifiedAction(permit)),
 				offerCommandText("To carry out the move", unclassifiedAction(t.Mount.Write("move/"+name))))
 	}
 	return d

@@ -33,14 +33,13 @@ func (t messageInput) withRetirementAlternative(d diagnosis) diagnosis {
 	if !t.aboutBrokenUnusedPassword() || t.verdict.Reason == account.ReasonPasswordLoginsEnded {
 		return d
 	}
-	return d.note(offerCommandText("If no application needs the password any more", t.retireCommand()))
+	return d.warn(offerCommandText("If no application needs the password any more", t.retireCommand()))
 }
 
 // withRetirementRepair returns d with the removal of the password in place of every other repair.
 func (t messageInput) withRetirementRepair(d diagnosis) diagnosis {
-	d.notes = nil
-	return d.do("No application reads this password from Vault any more. Retire the unused password, unless a rarely run job or an application with its "+
-		"own copy still needs it.", t.retireCommand())
+	return d.withoutAsides().do("No application reads this password from Vault any more. Run the command to retire the unused password, unless a rarely run "+
+		"job or an application with its own copy still needs it.", t.retireCommand())
 }
 
 // repairInsteadOfRetireNote returns a note that offers the given repair to people who want to keep the password instead of retiring it. It returns

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -156,9 +155,8 @@ func (m *Mount) AssertSameAfterRestart(what string) {
 				delete(is, field)
 			}
 
-		case strings.Contains(was["message"]+was["warnings"], storageWarning):
-			dropStorageWarning(was)
-			dropStorageWarning(is)
+		case storageSentence.MatchString(was["message"]):
+			was["message"] = storageSentence.ReplaceAllString(was["message"], "")
 		}
 	}
 
@@ -167,18 +165,8 @@ func (m *Mount) AssertSameAfterRestart(what string) {
 	}
 }
 
-// storageWarning begins the sentence that a status has while writes fail.
-const storageWarning = "Vault's storage refuses"
-
-// dropStorageWarning removes the sentence about failing storage from a status that readAll returned. That sentence can push any but the
-// first from the message into the warnings, so it leaves the first in the message and sorts the others into the warnings.
-func dropStorageWarning(status map[string]string) {
-	text := strings.TrimSpace(status["message"] + " " + strings.Trim(status["warnings"], "[]"))
-	sentences := strings.SplitAfter(text+" ", ". ")
-	others := slices.DeleteFunc(sentences[1:], func(s string) bool { return strings.HasPrefix(s, storageWarning) })
-	slices.Sort(others)
-	status["message"], status["warnings"] = sentences[0], strings.Join(others, "")
-}
+// storageSentence matches the sentence that a message has while writes fail.
+var storageSentence = regexp.MustCompile(` Vault's storage refuses[^.]*\.`)
 
 // readAll returns the fields of each directory, integration and status by path, without those that are kept only in memory.
 func (m *Mount) readAll() map[string]map[string]string {

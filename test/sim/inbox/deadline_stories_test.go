@@ -255,7 +255,7 @@ func (m *migration) follow(n int, text, action string) {
 	case says("applications read tokens from") && says("shows the next step"):
 		m.readsTokens[n] = true
 		m.justMoved = append(m.justMoved, n)
-	case says("applications read tokens from"), says("Retire the unused password"):
+	case says("applications read tokens from"), says("retire the unused password"):
 		m.retire(n, action)
 	case says("use tokens and retire the password"):
 		m.retire(n, "vault write -f oracle-financials/retire/"+nameOf(n))

@@ -183,7 +183,7 @@ var (
 func checkMail(t *testing.T, mail mailbox.Message) {
 	subject := mail.Get("Subject")
 	text, _, _ := strings.Cut(mail.Body, "\n\n")
-	if words := accounttest.Words(text); words > accounttest.GalleryWords {
+	if words := accounttest.Words(text); words > accounttest.MaxWords {
 		t.Errorf("%s has %d words", subject, words)
 	}
 

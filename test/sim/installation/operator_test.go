@@ -156,8 +156,8 @@ func (w *world) follow(name string, s status) bool {
 	// Only Oracle can tell an operator that it has ended password logins. An operator who has moved all applications to tokens does not
 	// need to know that.
 	hasMoved := !slices.ContainsFunc(w.apps, func(a *application) bool { return a.name == name && a.path == "creds" })
-	mayRemove := w.pod.Switches().PasswordLoginsEnded || strings.Contains(s.Message, "Retire the unused password") ||
-		hasMoved && strings.Contains(s.Message, "then retire the password")
+	mayRemove := w.pod.Switches().PasswordLoginsEnded || strings.Contains(s.Message, "retire the unused password") ||
+		hasMoved && strings.Contains(s.Message, "then run the command to retire the password")
 	commands = slices.DeleteFunc(commands, func(c mounttest.Command) bool { return removesPassword(c) && !mayRemove })
 	if name != "" {
 		commands = w.sensible(name, s, commands)
@@ -291,7 +291,7 @@ func (w *world) paste(name, message string, c mounttest.Command) {
 	case removesPassword(c):
 		// The message says that the pod has ended password logins. If that is not so, no other message will move the pod's remaining
 		// applications, and the events expect that either every integration has a password reader or none.
-		if strings.Contains(message, "then retire the password") && !w.pod.Switches().PasswordLoginsEnded {
+		if strings.Contains(message, "then run the command to retire the password") && !w.pod.Switches().PasswordLoginsEnded {
 			w.apps = slices.DeleteFunc(w.apps, func(a *application) bool { return a.path == "creds" })
 		}
 		w.retire(name, c.Path)
