@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/oraclesim"
 	"vault-plugin-secrets-oracle-financials/test/e2e/e2etest"
 	"vault-plugin-secrets-oracle-financials/test/vaultdev"
 )
@@ -36,6 +37,12 @@ vault write oracle-financials/signers/fin url=https://` + domainHost + ` ca_cert
 vault read -field=certificate oracle-financials/signers/fin/certificate > fin.pem
 `
 
+// unchangedUser creates an integration on the same pod that does not need the long way.
+const unchangedUser = `
+vault write oracle-financials/integrations/fa-prod server_url=https://` + podHost + ` directory=idcs \
+    username=API_UNCHANGED password=@password.txt auto_rotate=false
+`
+
 // vaultAgent configures the Vault Agent of docs/examples.
 const vaultAgent = `
 vault auth enable approle
@@ -58,15 +65,17 @@ case "$*" in
 esac
 `
 
-// TestRestore follows the runbook after every password and the signer's key have changed since the snapshot.
+// TestRestore follows the runbook's long way after the signer's key and all passwords but one have changed since the snapshot.
 func TestRestore(t *testing.T) {
 	t.Parallel()
 	r := newProduction(t)
+	e2etest.MustDo(t, r.oracle.Pod().AddUser(oraclesim.User{Name: "API_UNCHANGED", Password: r.password}))
+	r.follow([]step{{role: installer, commands: unchangedUser}})
 	r.run(installer, vaultAgent+"vault operator raft snapshot save vault.snap")
 	r.changeEverything()
 	r.startApplication()
 
-	steps := readSteps(t, restorePage, anonymous)
+	_, steps := cut(t, readSteps(t, restorePage, anonymous), "1.")
 	stop, steps := cut(t, steps, "3.")
 	restore, steps := cut(t, steps, "4.")
 	directories, steps := cut(t, steps, "5.")
@@ -78,10 +87,7 @@ func TestRestore(t *testing.T) {
 	r.resetInFusion("INT_AP", "discarded.txt")
 	restored := time.Now().UTC().Format(time.RFC3339)
 	r.follow(asInstaller(restore))
-	e2etest.Await(t, "the restored engine", func() bool {
-		creds, err := r.vault.Client().Logical().ReadWithContext(t.Context(), "oracle-financials/creds/ap-prod")
-		return err == nil && creds != nil && creds.Data["password"] == r.password
-	})
+	r.awaitFirstPassword("ap-prod")
 	// Checks become due while people work through the page.
 	for _, name := range []string{"ap-prod", "ar-prod"} {
 		r.as("operator").Write("check/"+name, nil).Has(e2etest.Fields{"severity": "critical"})
@@ -100,6 +106,9 @@ func TestRestore(t *testing.T) {
 	}
 	r.follow(steps)
 	r.wantAccess()
+	if !r.logsIn("API_UNCHANGED", r.password) {
+		t.Error("the long way has replaced the password of a user that did not need it")
+	}
 	r.run("operator", `oracle-financials-agent export evidence && grep -q '"record_covers_period":false' evidence/export.json &&
 		grep -q password_changed evidence/summary.csv && ! grep -q ,compliant, evidence/inventory.csv || { cat evidence/*.csv; false; }`)
 }
@@ -168,14 +177,29 @@ func (r *reader) renewKeyByHand() {
 	r.follow(renewal[1:2])
 }
 
-// newProduction returns a reader whose Vault has raft storage and working integrations.
-func newProduction(t *testing.T) *reader {
+// awaitFirstPassword waits until the restored engine serves the password with which an integration was created.
+func (r *reader) awaitFirstPassword(name string) {
+	e2etest.Await(r.t, "the restored engine", func() bool {
+		creds, err := r.vault.Client().Logical().ReadWithContext(r.t.Context(), "oracle-financials/creds/"+name)
+		return err == nil && creds != nil && creds.Data["password"] == r.password
+	})
+}
+
+// newRaftMount returns a reader whose Vault has raft storage and an empty mount.
+func newRaftMount(t *testing.T) *reader {
 	t.Helper()
 	r := newReader(t, vaultdev.StartRaft)
 	plugin, err := e2etest.PluginBinary(e2etest.FirstVersion)
 	e2etest.MustDo(t, err)
 	e2etest.MustDo(t, e2etest.Register(t.Context(), r.vault, plugin, e2etest.FirstVersion))
 	e2etest.MustDo(t, vaultdev.Mount(t.Context(), r.vault.Client(), "oracle-financials", e2etest.PluginName, e2etest.FirstVersion))
+	return r
+}
+
+// newProduction returns a reader whose Vault has raft storage and working integrations.
+func newProduction(t *testing.T) *reader {
+	t.Helper()
+	r := newRaftMount(t)
 	r.follow([]step{{role: installer, commands: production}})
 	r.importCertificate("fin")
 	r.as("operator").Patch("integrations/gl-prod", e2etest.Fields{"signer": "fin"}).Want(http.StatusOK)
