@@ -88,6 +88,14 @@ var adviceRules = map[string]func(advised) bool{
 	"only a pair or a managed account is rotated": func(a advised) bool {
 		return !a.rotates() || a.Standby != nil || a.scheduled() || a.Integration.Rotation.MayHaveChangedPassword()
 	},
+	"an offered rotation has the confirmation that it needs, and then names the copies": func(a advised) bool {
+		r := a.Integration.Rotation
+		endsCopies := a.Integration.NoAutoRotate && !a.Integration.Disabled && r.Phase == account.PhaseIdle
+		unconfirmed := slices.ContainsFunc(mounttest.CommandsIn(a.all()+" `"+a.RepairCommand+"`"), func(c mounttest.Command) bool {
+			return c.Path == "rotate/gl" && ((r.Pair && c.Fields["cas"] == nil) || (endsCopies && !r.Pair && c.Fields["force"] == nil))
+		})
+		return !unconfirmed && (!endsCopies || !a.rotates() || strings.Contains(a.Message, "copy"))
+	},
 	"a disabled integration stores a changed password first": func(a advised) bool {
 		return !a.Integration.Disabled || a.Integration.NoPassword || a.Unreadable != nil || storesFirst.in(a.Message)
 	},

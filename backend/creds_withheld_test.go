@@ -383,7 +383,7 @@ func TestReaderOfAnExpiredPasswordLocksNobody(t *testing.T) {
 		// The refused reads show that an application needs the password.
 		m.Read("token/gl")
 		mounttest.AssertFields(t, "the status", m.Read("status/gl"), map[string]any{"password_retirement": "recently_read"})
-		m.Put("rotate/gl", nil)
+		rotateConfirmed(m)
 		if !m.OracleAccepts(m.Read("creds/gl")) {
 			t.Error("after the repair, the application cannot log in")
 		}

@@ -14,6 +14,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation"
 )
@@ -53,11 +54,12 @@ has worked before. With a directory, a rotation also restores access if the pass
 was changed and lost. The first rotation of a single account also needs a response from the pod,
 unless the integration is disabled.
 
-In two cases you must confirm the rotation with force=true or cas, because applications that
-still have the old password would lock the account. One is the first rotation of a single
-account that has auto_rotate=false. The other is a rotation that replaces a pair's previous
-password while its ttl has more than a minute left. You need no confirmation if the integration
-is disabled, or if one of its passwords no longer works.
+If the integration has auto_rotate=false, you must confirm every new rotation with force=true or
+cas, because applications with their own copy of the password would lock the account. You must
+also confirm a rotation that replaces a pair's previous password while its ttl has more than a
+minute left, unless one of the pair's passwords no longer works. Confirm a pair with cas, so that
+a repeated request does not replace the other password too. A disabled integration needs no
+confirmation.
 
     vault write -f oracle-financials/rotate/gl-prod
     vault write oracle-financials/rotate/gl-prod cas=3
@@ -86,8 +88,9 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 	owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: req.name}
 	risks := append(rotationRiskWarnings(snapshot), b.cachedPasswordWarnings(snapshot)...) // before the rotation changes the version
 
+	confirmed := hasCAS || get(req.fields, "force", false)
 	var unconfirmed error
-	if !hasCAS && !get(req.fields, "force", false) {
+	if !confirmed {
 		unconfirmed = checkNobodyHoldsPassword(snapshot, clock.Now())
 	}
 	if unconfirmed != nil || get(req.fields, "dry_run", false) { // ask for a confirmation only if the rotation is possible
@@ -103,10 +106,14 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 		By:    lockout.ByOperator,
 		Actor: req.actor,
 		Precondition: func(c account.Credential) error {
-			// The version may have changed since the snapshot.
-			if hasCAS && cas != c.Integration.CredentialVersion {
+			// The integration may have changed since the snapshot.
+			switch {
+			case hasCAS && cas != c.Integration.CredentialVersion:
 				return usererror.New(usererror.CASMismatch, "cas no longer matches, because somebody wrote or rotated the integration at the "+
 					"same time. To see what changed, run `vault read MOUNT/integrations/%s`", req.name)
+			case !confirmed && (account.Snapshot{Integration: c.Integration}).RotationEndsCopies():
+				return usererror.New(usererror.PasswordNeeded, "no new rotation was started, because the open rotation has just ended, or "+
+					"auto_rotate was just turned off. To see the result, run `vault read MOUNT/status/%s`", req.name)
 			}
 			return nil
 		},
@@ -165,15 +172,18 @@ func checkHasRotatablePassword(s account.Snapshot) error {
 
 // checkNobodyHoldsPassword returns an error if the rotation would end a password that applications may still hold.
 func checkNobodyHoldsPassword(s account.Snapshot, now time.Time) error {
+	s.Mount = shell.AnyMount
+	confirmed := wording.RotateCommand(s)
+
 	switch {
-	case s.RotationEndsCopies(now):
-		return usererror.New(usererror.PasswordNeeded, "nothing was rotated, because auto_rotate is false. Applications may keep their own copy "+
-			"of the password, and would lock the account with it. When all applications read Vault or are stopped, run `vault write "+
-			"MOUNT/rotate/%s force=true`", s.Integration.Name)
 	case s.RotationEndsCachedPassword(now):
 		return usererror.New(usererror.PasswordNeeded, "nothing was rotated, because applications may use the previous password of the pair, "+
-			"which belongs to %s, until %s. They would lock that account, so wait until then. After a leak, run `vault write MOUNT/rotate/%s force=true`",
-			s.Standby.Integration.Username, clock.Stamp(s.StandbyCachedUntil), s.Integration.Name)
+			"which belongs to %s, until %s. They would lock that account, so wait until then. When no application has that password, or after a "+
+			"leak, run `%s`", s.Standby.Integration.Username, clock.Stamp(s.StandbyCachedUntil), confirmed)
+	case s.RotationEndsCopies():
+		return usererror.New(usererror.PasswordNeeded, "nothing was rotated, because auto_rotate is false. Applications may keep their own copy "+
+			"of the password of %s, and would lock the account with it. When no running application has such a copy, run `%s`",
+			s.AccountToRotate().Integration.Username, confirmed)
 	}
 	return nil
 }

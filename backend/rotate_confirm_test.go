@@ -1,6 +1,7 @@
 package backend_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -22,9 +23,6 @@ func TestRotationAsksBeforeItEndsAPasswordInUse(t *testing.T) {
 	copied := patchWith(map[string]any{"auto_rotate": false})
 	disabled := patchWith(map[string]any{"disabled": true})
 	pair := patchWith(map[string]any{"standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword})
-	otherUser := func(m *mounttest.Mount) {
-		m.Write(map[string]any{"username": mounttest.StandbyUser, "password": mounttest.StandbyPassword, "replace_user": true})
-	}
 	scheduled := func(m *mounttest.Mount) { m.Put("policies/default", map[string]any{"rotation_period": "30d"}) }
 	cachedAnd := func(more ...mountStep) []mountStep {
 		return append([]mountStep{scheduled, pair, readPassword, rotateConfirmed}, more...)
@@ -35,15 +33,15 @@ func TestRotationAsksBeforeItEndsAPasswordInUse(t *testing.T) {
 		asks  bool
 	}{
 		"a first rotation with copies":    {[]mountStep{copied}, true},
-		"a second rotation with copies":   {[]mountStep{copied, rotateConfirmed}, false},
-		"the first of another user":       {[]mountStep{copied, rotateConfirmed, otherUser}, true},
+		"a second rotation with copies":   {[]mountStep{copied, rotateConfirmed}, true},
+		"an expired password with copies": {[]mountStep{copied, expireInOracle, checkNow}, true},
 		"a first rotation without copies": {nil, false},
 		"a disabled integration":          {[]mountStep{copied, disabled}, false},
-		"an expired password":             {[]mountStep{copied, expireInOracle, checkNow}, false},
 		"a single account's ttl":          {[]mountStep{scheduled, readPassword}, false},
 
 		"a pair's first rotation":       {[]mountStep{scheduled, pair, readPassword}, false},
-		"a pair with copies":            {[]mountStep{copied, pair, readPassword, rotateConfirmed}, false},
+		"a pair with copies":            {[]mountStep{copied, pair}, true},
+		"a pair with copies, again":     {[]mountStep{copied, pair, readPassword, rotateConfirmed}, true},
 		"a cached password":             {cachedAnd(), true},
 		"a cached password, restarted":  {cachedAnd(restart), true},
 		"two minutes of the ttl left":   {cachedAnd(wait(58 * time.Minute)), true},
@@ -109,6 +107,44 @@ func TestOfferedFirstRotationIsConfirmed(t *testing.T) {
 	})
 }
 
+func TestOpenRotationIsFinishedWithoutConfirmation(t *testing.T) {
+	t.Parallel()
+	withOwnCopy(t, func(m *mounttest.Mount) {
+		m.FailLogins(mounttest.User, 5)
+		m.Put("rotate/gl", map[string]any{"force": true})
+		mounttest.AssertFields(t, "while the user is locked", m.Read("status/gl"), map[string]any{"rotation_phase": "unverified"})
+
+		m.Put("rotate/gl", nil)
+	})
+}
+
+func TestPairsCommandWorksOnlyOnce(t *testing.T) {
+	t.Parallel()
+	for name, offer := range map[string]func(*mounttest.Mount) string{
+		"the action": func(m *mounttest.Mount) string { return fmt.Sprintf("`%s`", m.Read("status/gl")["action"]) },
+		"the error": func(m *mounttest.Mount) string {
+			return m.RefusedAs(usererror.PasswordNeeded, logical.UpdateOperation, "rotate/gl", nil)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			withOwnCopy(t, func(m *mounttest.Mount) {
+				m.Patch("integrations/gl", map[string]any{"standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword})
+				m.Idle(80 * account.Day)
+				offered := mounttest.CommandsIn(offer(m))[0]
+
+				mounttest.AssertFields(t, offered.Line, m.Ok(offered.Operation, offered.Path, offered.Fields).Data, map[string]any{"rotated": true})
+				m.Advance(2 * time.Hour)
+				m.RefusedAs(usererror.CASMismatch, offered.Operation, offered.Path, offered.Fields)
+
+				if !m.OracleAccepts(map[string]any{"username": mounttest.User, "password": mounttest.Password}) {
+					t.Error("the application's copy no longer logs in")
+				}
+			})
+		})
+	}
+}
+
 func TestActionWaitsForAPairsCachedPassword(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
@@ -127,7 +163,7 @@ func TestActionWaitsForAPairsCachedPassword(t *testing.T) {
 		})
 
 		m.Advance(time.Hour)
-		mounttest.AssertFields(t, "after the ttl", m.Read("status/gl"), map[string]any{"action": "vault write -f oracle-financials/rotate/gl"})
+		mounttest.AssertFields(t, "after the ttl", m.Read("status/gl"), map[string]any{"action": "vault write oracle-financials/rotate/gl cas=2"})
 		m.Rotate()
 	})
 }

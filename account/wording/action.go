@@ -2,6 +2,7 @@ package wording
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -157,9 +158,23 @@ func (t messageInput) statusCommand() action {
 	return unclassifiedAction(t.Mount.Read("status/" + t.Integration.Name))
 }
 
-func rotateCommand(s account.Snapshot, fields ...string) action {
+// rotateCommand returns the action that rotates the password, with the confirmation that it needs. The advice must name the risk.
+//
+// A pair is confirmed with cas, so that the command fails if it is pasted again. A second rotation would end the password that applications
+// have until they switch to the other account.
+func rotateCommand(s account.Snapshot) action {
+	var fields []string
+	switch {
+	case s.Integration.Rotation.Pair:
+		fields = append(fields, "cas="+strconv.Itoa(s.Integration.CredentialVersion))
+	case s.RotationEndsCopies():
+		fields = append(fields, forceField)
+	}
 	return action{kind: rotateAction, command: s.Mount.Write("rotate/"+s.Integration.Name, fields...)}
 }
+
+// RotateCommand returns the command that rotates an integration's password, with the confirmation that it needs.
+func RotateCommand(s account.Snapshot) string { return rotateCommand(s).command }
 
 // retireCommand returns the action that removes the password, unless an application has read it meanwhile. If the password has recent
 // readers, the command overrides them, so the advice must say that they lose it.

@@ -60,7 +60,7 @@ func inputFor(s account.Snapshot, v account.Verdict, now time.Time) messageInput
 // would refuse, and recommends tokens where they make the password unnecessary.
 func (t messageInput) diagnoseWithSafeRepair() diagnosis {
 	d := t.withRetirementAlternative(t.diagnoseReason())
-	repaired := t.withoutRefusedRotation(t.withActionThatSends(t.withoutFutileLogin(t.withNearLockoutRepair(d))))
+	repaired := t.withoutEarlyRotation(t.withActionThatSends(t.withoutFutileLogin(t.withNearLockoutRepair(d))))
 	if t.prefersRetirement() {
 		return t.withRetirementRepair(d).warn(t.repairInsteadOfRetireNote(repaired))
 	}

@@ -87,26 +87,18 @@ func (t messageInput) withRotationAlternativeIf(d diagnosis, condition string) d
 		ended = "the standby's password"
 	}
 
-	rotate := rotateCommand(t.Snapshot)
-	if t.RotationEndsCopies(t.now) || t.RotationEndsCachedPassword(t.now) {
-		rotate = rotateCommand(t.Snapshot, forceField)
-	}
-	return d.warn(offerCommandText(condition+", after which applications with a copy of "+ended+" fail", rotate))
+	return d.warn(offerCommandText(condition+", after which applications with a copy of "+ended+" fail", rotateCommand(t.Snapshot)))
 }
 
-// withoutRefusedRotation returns d, but replaces a rotation that rotate/ would refuse without a confirmation.
-func (t messageInput) withoutRefusedRotation(d diagnosis) diagnosis {
-	switch {
-	case d.action.kind != rotateAction:
-	case t.RotationEndsCopies(t.now):
-		d.action = rotateCommand(t.Snapshot, forceField)
-		return d.caution("After a rotation, applications with a copy of the password fail, and can lock the account.")
-	case t.RotationEndsCachedPassword(t.now):
-		_, standby := t.pairUsers()
-		return d.do("Applications may use the password of "+standby+" until "+clock.Stamp(t.StandbyCachedUntil)+
-			", so wait until then, and run the command, which shows the next step.", t.statusCommand())
+// withoutEarlyRotation returns d, but replaces a rotation that would end a pair's previous password while applications may still cache it.
+func (t messageInput) withoutEarlyRotation(d diagnosis) diagnosis {
+	if d.action.kind != rotateAction || !t.RotationEndsCachedPassword(t.now) {
+		return d
 	}
-	return d
+
+	_, standby := t.pairUsers()
+	return d.do("Applications may use the password of "+standby+" until "+clock.Stamp(t.StandbyCachedUntil)+
+		", so wait until then, and run the command, which shows the next step.", t.statusCommand())
 }
 
 // ifPasswordUnknownClause begins the sentence that offers a rotation if somebody else may have set the password, as a refresh of the pod
@@ -290,7 +282,10 @@ func (t messageInput) withStandbyRepairFirst(d diagnosis) diagnosis {
 	must := "A rotation needs the standby account " + t.Standby.Integration.Username + ", but "
 	wait := unlockWaitText(t.Snapshot)
 	signIn := Paragraph("First lock and unlock the account or sign in once with its password.", wait)
-	const thenRun = "Then run the command to continue with the rotation."
+	thenRun := "Then run the command to continue with the rotation."
+	if t.RotationEndsCopies() {
+		thenRun = "Then run the command to rotate, after which applications with a copy of that user's password fail."
+	}
 	switch denial := l.ObservedDenial(); {
 	case denial == lockout.DenyLocked:
 		d.step = Paragraph(must+"it is locked. First unlock the user.", wait, thenRun)

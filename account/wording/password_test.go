@@ -1,6 +1,7 @@
 package wording_test
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -39,6 +40,7 @@ func TestActionForBadPassword(t *testing.T) {
 	t.Parallel()
 	const rotate, store, release, adopt = "erp/rotate/gl", "erp/integrations/gl password=-", "action=release", "action=adopt"
 	const guided = changePassword
+	offersRotation := regexp.MustCompile(" fail, run `vault write (-f )?" + rotate)
 
 	const single, pair, unmanaged, pairWithCopies = 0, 1, 2, 3
 	setups := map[string]struct {
@@ -73,7 +75,7 @@ func TestActionForBadPassword(t *testing.T) {
 			if !strings.Contains(v.RepairCommand, want) {
 				t.Errorf("%s, %s: want the action %s, got %s", problem, name, want, adviceText(t, v))
 			}
-			if want != rotate && !strings.Contains(strings.Join(v.Warnings, " "), " fail, run `vault write -f "+rotate) {
+			if want != rotate && !offersRotation.MatchString(strings.Join(v.Warnings, " ")) {
 				t.Errorf("%s, %s: no warning offers the rotation: %s", problem, name, adviceText(t, v))
 			}
 			if want == rotate && setup.column == pairWithCopies && !strings.Contains(v.Message, "first move it to API_GL.") {

@@ -32,9 +32,12 @@ func ScheduleWarning(s account.Snapshot, now time.Time) string {
 	case !hasMethod:
 		return "the policy has a rotation schedule, but " + RotationNotStartedText(s.Integration, account.NoWay)
 	case s.PauseOutlastsPassword(now):
+		when := "beforehand"
+		if s.RotationEndsCachedPassword(now) {
+			when = "after " + clock.Stamp(s.StandbyCachedUntil) + ", when applications have dropped the standby's password,"
+		}
 		return fmt.Sprintf("the pause postpones the next rotation to %s, but the password expires on %s. Shorten the pause, or rotate the password "+
-			"beforehand with `%s`",
-			clock.Stamp(s.NextRotation(now)), s.ExpiryTimeText(), rotateCommand(s).command)
+			"%s with `%s`", clock.Stamp(s.NextRotation(now)), s.ExpiryTimeText(), when, rotateCommand(s).command)
 	case p.RotateBeforeExpiry > 0, s.Expiry().IsZero(): // Rotations precede the expiry, or no expiry is known.
 		return ""
 	}

@@ -10,11 +10,12 @@ import (
 
 // ReminderFacts holds what the agent needs to remind people to replace a password, before the integration's status warns about it.
 type ReminderFacts struct {
-	Mount           shell.Mount
-	Name            string
-	Username        string
-	StandbyUsername string // empty unless the integration is a pair
-	Watched         bool   // Vault holds no login of the user
+	Mount             shell.Mount
+	Name              string
+	Username          string
+	StandbyUsername   string // empty unless the integration is a pair
+	Watched           bool   // Vault holds no login of the user
+	CredentialVersion int
 
 	Expiry              time.Time // zero if the password is replaced for another reason
 	ExpiresByPolicyOnly bool      // Expiry is only the policy's maximum age; Oracle does not expire the password
@@ -45,9 +46,10 @@ func (r ReminderFacts) Advice() Advice {
 	// The steps and commands below need only these fields of a snapshot.
 	t := messageInput{Snapshot: account.Snapshot{Mount: r.Mount}, passwordUnused: r.PasswordUnused}
 	t.Integration = account.Integration{
-		Name:     r.Name,
-		Username: r.Username,
-		Rotation: account.RotationStatus{Pair: pair, Phase: account.PhaseIdle},
+		Name:              r.Name,
+		Username:          r.Username,
+		CredentialVersion: r.CredentialVersion,
+		Rotation:          account.RotationStatus{Pair: pair, Phase: account.PhaseIdle},
 	}
 
 	d := because(r.ExpiryText())

@@ -79,6 +79,7 @@ func (s Status) ReminderFacts(now time.Time) wording.ReminderFacts {
 		Mount:                       shell.Mount(s.Mount),
 		Name:                        s.Name,
 		Username:                    s.Username,
+		CredentialVersion:           int(s.CredentialVersion),
 		Watched:                     s.Watched(),
 		Expiry:                      orZero(s.Expiry),
 		ExpiresByPolicyOnly:         s.ExpiresByPolicyOnly(),

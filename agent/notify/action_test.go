@@ -72,7 +72,7 @@ func TestExpiryReminderHasCommandThatRenews(t *testing.T) {
 		"a rotation in time":         {func(s *estate.Status) { s.Expiry, s.NextRotation = new(start.Add(day)), new(start.Add(time.Hour)) }, ""},
 		"a rotation too late":        {func(s *estate.Status) { s.Directory, s.NextRotation = "idm", new(start.Add(40*day)) }, rotate},
 		"the engine has a say":       {func(s *estate.Status) { s.Reason, s.RepairCommand = account.ReasonExpiring, "the engine's" }, "the engine's"},
-		"a pair with copies":         {func(s *estate.Status) { pair(s); s.Directory = "idm" }, rotate},
+		"a pair with copies":         {func(s *estate.Status) { pair(s); s.Directory, s.CredentialVersion = "idm", 4 }, "m/rotate/i000 cas=4"},
 		"a pair without a directory": {pair, byVault},
 		"only tokens are read":       {func(s *estate.Status) { s.Token = &estate.TokenAccessStatus{} }, byVault},
 	} {
