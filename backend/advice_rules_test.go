@@ -217,6 +217,13 @@ var adviceRules = map[string]func(advised) bool{
 		afterMove := a.PasswordLoginsEnded() && strings.Contains(a.Message, "applications read tokens from")
 		return !a.retires() || a.mayRetire() || afterMove
 	},
+	"an offered retirement has force, and a warning of copies, exactly while tokens are read without a proved move": func(a advised) bool {
+		unproved := a.TokensInUse(judged) && !a.MoveProved(judged)
+		wrong := slices.ContainsFunc(mounttest.CommandsIn(a.all()+" `"+a.RepairCommand+"`"), func(c mounttest.Command) bool {
+			return c.Path == "retire/gl" && ((c.Fields["force"] != nil) != unproved || (unproved && !strings.Contains(a.all(), "cannot see")))
+		})
+		return !wrong && (!unproved || !a.retires() || strings.Contains(a.Message, "cannot see"))
+	},
 	"such a password is retired, with a warning of copies": func(a advised) bool {
 		ofPassword := slices.Contains(passwordReasons, a.Reason)
 		return !ofPassword || !a.mayRetire() || (a.retires() && strings.Contains(a.Message, "copy"))

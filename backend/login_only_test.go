@@ -73,8 +73,7 @@ func TestModulesNoneSwapsPairAndRetiresPassword(t *testing.T) {
 	mounttest.AssertFields(t, "after a rotation", m.Put("rotate/gl", nil).Data, map[string]any{"reason": "login_only", "username": mounttest.StandbyUser})
 
 	m.Check()
-	m.Read("token/gl")
-	m.Put("retire/gl", nil)
+	m.Put("retire/gl", map[string]any{"force": true})
 	m.CheckAndAssert("with only tokens", map[string]any{"reason": "login_only", "access": "token"})
 }
 

@@ -37,9 +37,8 @@ func pathRetire(r retireHandlers) *framework.Path {
 			"name": nameField("integration"),
 			"force": {
 				Type: framework.TypeBool,
-				Description: "Remove the password even if it was read in the last 35 days, or if no token was read in that time. With " +
-					"invalidate, also proceed if applications have not yet read only tokens for 35 days, or if the password was invalidated " +
-					"before (default false).",
+				Description: "Remove or invalidate the password even if applications have not yet read only tokens for 35 days. With invalidate, " +
+					"also proceed if the password was invalidated before (default false).",
 			},
 			"invalidate": {
 				Type: framework.TypeBool,
@@ -63,14 +62,15 @@ func pathRetire(r retireHandlers) *framework.Path {
 		},
 		HelpSynopsis: synopsis,
 		HelpDescription: `
-The engine first verifies a token. The request fails unless applications have read tokens, and
-not the password, in the last 35 days. A pair becomes a single account. You cannot undo the
-removal, but you can write a new password.
+The request fails unless applications have read tokens, and not the password, throughout the last
+35 days, because Vault cannot see an application with its own copy of the password. The engine
+also verifies a token first. A pair becomes a single account. You cannot undo the removal, but
+you can write a new password.
 
 With invalidate=true, the engine also replaces the password in Oracle, so the copies that
-applications keep stop working. The engine therefore refuses this until applications have read
-only tokens for 35 days. The invalidation needs no working token, and also covers former standby
-accounts. If an old password may still work afterwards, the request fails.
+applications keep stop working. The same 35 days apply if the password was removed earlier. The
+invalidation then needs no working token. It also covers former standby accounts. If an old
+password may still work afterwards, the request fails.
 
     vault write -f oracle-financials/retire/gl-prod
     vault write oracle-financials/retire/gl-prod invalidate=true
@@ -129,16 +129,13 @@ func (r retireHandlers) retire(ctx context.Context, req request) (*logical.Respo
 
 	snapshot, _ := r.cache.Snapshot(req.name)
 	readers := r.cache.RecentReaders(req.name, now)
-	if !force {
-		if err := checkPasswordUnneeded(snapshot, readers, invalidate && setsPassword(resets), now); err != nil {
+	if endsPassword := hasPassword || setsPassword(resets); endsPassword && !force {
+		if err := checkMoveProved(snapshot, readers, now); err != nil {
 			return nil, err
 		}
 	}
 
 	warnings := passwordStillReadWarnings(req.name, readers)
-	if hasPassword && !snapshot.Usage.TokenReads.CoversWindow(now) {
-		warnings = append(warnings, account.ShortUsageHistoryWarning)
-	}
 
 	// In a dry run, removePasswords only checks the write.
 	if hasPassword {

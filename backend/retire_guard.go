@@ -15,28 +15,24 @@ import (
 // repeatWithForce ends each of those errors.
 const repeatWithForce = "run this command again for this integration with force=true (in the agent, with --force)"
 
-// checkPasswordUnneeded returns an error unless the reads show that the password can be removed from Vault and, if endsCopies is set,
-// replaced in Oracle. The readers are those of the password within account.UsageWindow.
-func checkPasswordUnneeded(s account.Snapshot, readers []string, endsCopies bool, now time.Time) error {
-	name := s.Integration.Name
+// checkMoveProved returns an error unless the move to tokens is proved, so that the password may be removed from Vault or replaced in Oracle.
+// The readers are those of the password within account.UsageWindow.
+func checkMoveProved(s account.Snapshot, readers []string, now time.Time) error {
 	stored := !s.Integration.NoPassword
 
 	switch {
-	case stored && len(readers) > 0:
-		return usererror.New(usererror.PasswordNeeded, "the password is kept, because it has had readers in the last 35 days (display names: %s). "+
-			"Let them read token/%s instead. When no application needs the password any more, "+repeatWithForce, usererror.SomeOf(readers), name)
-
-	case stored && !s.TokensInUse(now):
-		return usererror.New(usererror.PasswordNeeded, "the password is kept, because no token was read in the last 35 days, so applications may "+
-			"still send their own copy. Let them read tokens. If you know that no application needs the password, "+repeatWithForce)
-
-	case !endsCopies || s.MoveProved(now):
+	case s.MoveProved(now):
 		return nil
 
+	case stored && len(readers) > 0:
+		return usererror.New(usererror.PasswordNeeded, "the password is kept, because it has had readers in the last 35 days (display names: %s). "+
+			"Let them read token/%s instead. When no application needs the password any more, "+repeatWithForce,
+			usererror.SomeOf(readers), s.Integration.Name)
+
 	case stored:
-		return usererror.New(usererror.PasswordNeeded, "nothing changed, because the move to tokens is not proved yet. An application with its "+
-			"own copy of the password would lock the account. Remove the password from Vault with `vault write -f MOUNT/retire/%s`, and "+
-			"invalidate the password %s. If you know that no application has a copy, "+repeatWithForce, name, whenProvedText(s, now))
+		return usererror.New(usererror.PasswordNeeded, "the password is kept, because the move to tokens is not proved, and Vault cannot see an "+
+			"application with its own copy. Retire the password %s. If you know that no application needs the password, "+repeatWithForce,
+			whenProvedText(s, now))
 	}
 
 	who := "an application with its own copy"

@@ -64,7 +64,8 @@ func TestOneReadOfATokenEndsNoCopy(t *testing.T) {
 		wantInvalidationRefused(m)
 		mounttest.AssertFields(m.T, "after the refusal", m.Read("status/gl"), map[string]any{"access": "both"})
 
-		m.Put("retire/gl", nil)
+		m.RefusedAs(usererror.PasswordNeeded, logical.UpdateOperation, "retire/gl", nil, "force=true")
+		m.Put("retire/gl", map[string]any{"force": true})
 		wantInvalidationRefused(m)
 
 		m.Advance(account.UsageWindow)
@@ -77,7 +78,7 @@ func TestMoveIsProvedAcrossRemovalAndRestarts(t *testing.T) {
 	t.Parallel()
 	withOwnCopy(t, func(m *mounttest.Mount) {
 		readTokensWeekly(m, 2)
-		m.Put("retire/gl", nil)
+		m.Put("retire/gl", map[string]any{"force": true})
 		m.Restart()
 		readTokensWeekly(m, 2)
 		m.Advance(7*account.Day - time.Minute)
@@ -202,9 +203,36 @@ func TestLateMoveCanFollowEveryAction(t *testing.T) {
 	}
 }
 
+func TestWriteRemovesAPasswordOnlyAfterAProvedMove(t *testing.T) {
+	t.Parallel()
+	removal := map[string]any{"password": nil}
+	for name, tc := range map[string]struct {
+		weeks  int
+		proved bool
+	}{"one token": {0, false}, "four weeks": {4, false}, "five weeks": {5, true}} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			withOwnCopy(t, func(m *mounttest.Mount) {
+				readTokensWeekly(m, tc.weeks)
+
+				if tc.proved {
+					m.Patch("integrations/gl", removal)
+				} else {
+					offered := mounttest.CommandsIn(m.RefusedAs(usererror.ReplacesUser, logical.PatchOperation, "integrations/gl", removal, "/retire/gl"))[0]
+					m.Ok(offered.Operation, offered.Path, offered.Fields)
+				}
+
+				mounttest.AssertFields(t, "the status", m.Read("status/gl"), map[string]any{"access": "token"})
+			})
+		})
+	}
+}
+
 func TestKeptPasswordFailsTheRequest(t *testing.T) {
 	t.Parallel()
-	for name, read := range map[string][]string{"nothing": nil, "the password": {"creds/gl"}, "both": {"creds/gl", "token/gl"}} {
+	for name, read := range map[string][]string{
+		"nothing": nil, "the password": {"creds/gl"}, "a token": {"token/gl"}, "both": {"creds/gl", "token/gl"},
+	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			withOwnCopy(t, func(m *mounttest.Mount) {

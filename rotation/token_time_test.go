@@ -49,8 +49,7 @@ func TestPasswordMovesToTokensOnSlowPod(t *testing.T) {
 			m.Patch("integrations/gl", map[string]any{"signer": "fin"})
 			m.Advance(2 * time.Hour) // scheduled checks test both
 			assertAllModulesWork(m, "with both", m.Read("status/gl")["token"].(map[string]any))
-			m.Read("token/gl")
-			m.Put("retire/gl", nil)
+			m.Put("retire/gl", map[string]any{"force": true})
 		},
 	}
 

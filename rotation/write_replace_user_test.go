@@ -169,15 +169,14 @@ func TestAnotherSpellingOfTheAddressNeedsNoConfirmation(t *testing.T) {
 func TestRemovingANeededPasswordNeedsConfirmation(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
-		reads  []string
-		wait   bool // 35 days pass after the reads
-		needed bool
+		reads []string
+		wait  bool // 35 days pass after the reads
 	}{
-		"nothing is read":           {needed: true},
-		"only the password is read": {reads: []string{"creds/gl"}, needed: true},
-		"both are read":             {reads: []string{"creds/gl", "token/gl"}, needed: true},
-		"tokens were read long ago": {reads: []string{"token/gl"}, wait: true, needed: true},
-		"only tokens are read":      {reads: []string{"token/gl"}},
+		"nothing is read":           {},
+		"only the password is read": {reads: []string{"creds/gl"}},
+		"both are read":             {reads: []string{"creds/gl", "token/gl"}},
+		"tokens were read long ago": {reads: []string{"token/gl"}, wait: true},
+		"one token was read":        {reads: []string{"token/gl"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -191,11 +190,7 @@ func TestRemovingANeededPasswordNeedsConfirmation(t *testing.T) {
 					time.Sleep(account.UsageWindow)
 				}
 
-				if test.needed {
-					wantConfirmationNeeded(m, fields{"password": nil}, "retire/gl")
-				} else {
-					m.Patch("integrations/gl", fields{"password": nil})
-				}
+				wantConfirmationNeeded(m, fields{"password": nil}, "retire/gl")
 
 				m.RefusedAs(usererror.NoPassword, read, "creds/gl", nil)
 			})

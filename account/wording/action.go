@@ -176,11 +176,12 @@ func rotateCommand(s account.Snapshot) action {
 // RotateCommand returns the command that rotates an integration's password, with the confirmation that it needs.
 func RotateCommand(s account.Snapshot) string { return rotateCommand(s).command }
 
-// retireCommand returns the action that removes the password, unless an application has read it meanwhile. If the password has recent
-// readers, the command overrides them, so the advice must say that they lose it.
+// retireCommand returns the action that removes the password. While applications read tokens but the move is not proved, the command
+// overrides the engine's refusal, so the advice must include retirementRiskText. While nobody reads tokens, the command is for later, and
+// fails until then.
 func (t messageInput) retireCommand() action {
 	var fields []string
-	if account.InUse(t.Usage.PasswordReadAt, t.now) {
+	if t.retirementNeedsForce() {
 		fields = append(fields, forceField)
 	}
 	return action{kind: retireAction, command: t.Mount.Write("retire/"+t.Integration.Name, fields...)}

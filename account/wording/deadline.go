@@ -77,14 +77,15 @@ func (t messageInput) assumesPasswordLoginsEnded() bool {
 }
 
 // withMoveToTokensRepair returns d with the next step away from a password that Oracle no longer accepts. Its action retires the password
-// only once applications read tokens, because retire/ refuses before that, and because the status is ok afterwards.
+// only once applications read tokens, because the status is ok afterwards.
 func (t messageInput) withMoveToTokensRepair(d diagnosis) diagnosis {
 	move := "Let applications read tokens from " + t.tokenPath()
 	switch {
 	case t.passwordUnused:
-		return d.do(move+", then run the command to retire the password.", t.retireCommand())
+		return d.do(move+", then run the command to retire the password.", t.retireCommand()).withFollowUpStep(t.retirementRiskText())
 	case t.ReadersLeftRefusedPassword(t.now):
-		return d.do(move+", then run the command to retire the password. Applications that used to read the password lose it permanently.", t.retireCommand())
+		return d.do(move+", then run the command to retire the password. Applications that used to read the password lose it permanently.",
+			t.retireCommand()).withFollowUpStep(t.retirementRiskText())
 	}
 	return d.do(move+". Then run the command, which shows the next step.", t.statusCommand()).warn(t.migrationNote())
 }
@@ -123,8 +124,8 @@ func (t messageInput) tokenPath() string { return t.Mount.Path("token/" + t.Inte
 
 // migrationNote returns the advice to use tokens in place of the password.
 func (t messageInput) migrationNote() string {
-	return offerCommandText("If Oracle has ended password logins, let applications read tokens from "+t.tokenPath()+
-		". When no application needs the password any more", t.retireCommand())
+	return t.offerRetirementText("If Oracle has ended password logins, let applications read tokens from " + t.tokenPath() +
+		". When no application needs the password any more")
 }
 
 // newPasswordRefused reports whether Oracle refused at least two different passwords, or a password that the engine has just set.

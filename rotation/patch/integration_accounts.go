@@ -187,8 +187,8 @@ func (d *integrationDraft) applyPasswordOrTokens() error {
 	case !e.HasTokens() && (e.NoPassword || removes) && !d.watches():
 		return usererror.New(usererror.PasswordNeeded, "an integration needs a password, a signer or a client secret: send one of them")
 	case removes && e.Standby != nil:
-		return usererror.BadRequest("the password of a pair cannot be removed alone. When applications read tokens, run `vault write -f "+
-			"MOUNT/retire/%s`, or send standby_username=null too, with replace_user=true", name)
+		return usererror.BadRequest("the password of a pair cannot be removed alone. %s. To remove both passwords with this write, "+
+			"send standby_username=null too, with replace_user=true", d.retirementAdvice())
 	case removes && d.old.Rotation.Phase() != account.PhaseIdle:
 		return errRotationOpen(name, d.old.Rotation.Phase())
 	case e.NoPassword && e.Standby != nil:
@@ -215,7 +215,7 @@ func (d *integrationDraft) applyPasswordOrTokens() error {
 		d.PasswordDateRemark = account.NoRemark
 	case d.old.PasswordRetired():
 		d.warn("the password of this integration was retired, and this write stores a password again. If a playbook sent the password, remove it " +
-			"from the playbook, and run `vault write -f MOUNT/retire/" + name + "`")
+			"from the playbook. " + d.retirementAdvice())
 	}
 	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
@@ -26,16 +27,20 @@ func (d *integrationDraft) checkConfirmed() error {
 
 	endsPair := d.old.Standby != nil && d.Entry.Standby == nil
 	switch {
-	case d.RemovesPassword && d.oldSnapshot.PasswordUnused(d.now):
+	case d.RemovesPassword && d.oldSnapshot.MoveProved(d.now):
 		return nil
 	case d.RemovesPassword:
-		return errUnconfirmed("applications may still need the password that this write removes",
-			"When applications read tokens, run `vault write -f MOUNT/retire/"+d.patch.Name+"`")
+		return errUnconfirmed("applications may still need the password that this write removes", d.retirementAdvice())
 	case endsPair && d.old.Rotation.MayHaveGenerated(*d.old.Standby):
 		return errUnconfirmed("ending the pair deletes the only copy of the password that the engine generated for "+d.old.Standby.Username,
 			"Omit standby_username and standby_password")
 	}
 	return d.patch.checkGeneratedPasswordKept(d.old, d.Entry, d.old.HoldsGeneratedPassword())
+}
+
+// retirementAdvice returns the sentences that offer retire/ as the way to remove the password.
+func (d *integrationDraft) retirementAdvice() string {
+	return wording.RetirementAdvice(d.patch.Name, d.oldSnapshot.Usage, d.now)
 }
 
 // checkConfirmed returns an error if the write needs replace_user, and lacks it.

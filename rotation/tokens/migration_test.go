@@ -32,7 +32,7 @@ func TestMigrationFromPasswordToToken(t *testing.T) {
 		t.Error("a second reader got another token")
 	}
 	// This is what vault patch sends for password=null.
-	m.Patch("integrations/gl", map[string]any{"password": "null"})
+	m.Patch("integrations/gl", map[string]any{"password": "null", "replace_user": true})
 	m.RefusedAs(usererror.NoPassword, logical.ReadOperation, "creds/gl", nil, "token/gl")
 	mounttest.AssertFields(t, "without a password", m.Read("integrations/gl"), map[string]any{"password_set": false, "signer": "fin", "credential_version": 1})
 	mounttest.AssertFields(t, "without a password", m.Put("check/gl", nil).Data,
