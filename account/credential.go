@@ -296,9 +296,12 @@ func (c Credential) AfterFailedRotation(why RotationFailure, detail string, jitt
 	c.LastErrorDetail = detail
 	c.Retry = c.Retry.AfterFailure(now, jitter)
 
+	// A directory that works, and still may not set the password, lacks a right. Only the end of the retries tells a person about that.
+	lacksRight := why == DirectoryRefused && c.Integration.DirectoryState == DirectoryOK
+
 	// Failures that an outage can cause are retried indefinitely. The backoff is cut short for a last try before the password expires, and
 	// before the rotation_window closes, because the next window may be months away.
-	if slices.Contains([]RotationFailure{DirectoryUnanswered, PodUnanswered, NotDone, NotApplied, DirectoryRefused, LoginHeldBack}, why) {
+	if slices.Contains([]RotationFailure{DirectoryUnanswered, PodUnanswered, NotDone, NotApplied, DirectoryRefused, LoginHeldBack}, why) && !lacksRight {
 		c.Retry.Failures = min(c.Retry.Failures, MaxRotationRetries-1)
 		c.Retry.Stopped = false
 		c.Retry.NotBefore = earliestNonZero(c.Retry.NotBefore, c.Policy.lastRotationRetryInWindow(now), lastRotationRetryBefore(c.Expiry, now))

@@ -141,6 +141,15 @@ func matchesAny(globs []string, username string) bool {
 	return slices.ContainsFunc(globs, func(pattern string) bool { return glob.Glob(folded(pattern), folded(username)) })
 }
 
+// PasswordRight names the right that a directory of the given kind needs to set passwords. A user that sets its own password needs the same
+// right as a fusion directory.
+func PasswordRight(kind oracle.DirectoryKind) string {
+	if kind == oracle.IdentityDomain {
+		return "the app role User Administrator"
+	}
+	return "the privilege Use REST Service - Identity Integration"
+}
+
 // DirectoryState is the state of a directory's own access to Oracle.
 type DirectoryState string
 
@@ -149,7 +158,7 @@ const (
 	DirectoryOK          DirectoryState = "ok"          // the directory logs in and can look up users
 	DirectoryHeld        DirectoryState = "held"        // the directory's login failed, and the lockout guard has stopped its logins
 	DirectoryRejected    DirectoryState = "rejected"    // Oracle rejected the directory's login
-	DirectoryForbidden   DirectoryState = "forbidden"   // the directory is not allowed to look up users or set their passwords
+	DirectoryForbidden   DirectoryState = "forbidden"   // the directory is not allowed to look up users
 	DirectoryUnreachable DirectoryState = "unreachable" // the directory gave no usable response
 	DirectoryUnchecked   DirectoryState = "unchecked"   // the directory's login has not been verified since a change or an outage
 )

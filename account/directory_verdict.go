@@ -14,7 +14,7 @@ const (
 
 	DirectoryReasonHeld           DirectoryReason = "logins_held"           // the directory's logins wait after a failure, or for a rotation
 	DirectoryReasonRejected       DirectoryReason = "login_refused"         // Oracle rejects the directory's login
-	DirectoryReasonForbidden      DirectoryReason = "rights_missing"        // the directory is not allowed to look up users or set their passwords
+	DirectoryReasonForbidden      DirectoryReason = "rights_missing"        // the directory is not allowed to look up users
 	DirectoryReasonUnreachable    DirectoryReason = "directory_unreachable" // the directory gave no usable response
 	DirectoryReasonRotationFailed DirectoryReason = "rotation_failed"       // the directory's last rotation failed, and its old password works
 

@@ -190,8 +190,13 @@ func (t PasswordResetTarget) FailedReport(why RotationFailure, detail string) Pa
 	if detail != "" {
 		detail = ", " + detail
 	}
-	return t.newReport(ResetFailed, false, fmt.Sprintf("the password of %s was not reset and may still log in (%s%s): "+
-		"run `vault read MOUNT/directories/%s` and repair what it names, then repeat the command", t.Username, why, detail, t.Integration.Directory))
+
+	repair := "run `vault read MOUNT/directories/" + t.Integration.Directory + "` and repair what it names"
+	if why == DirectoryRefused && t.Integration.DirectoryState == DirectoryOK {
+		repair = "make sure that the directory " + t.Integration.Directory + " has " + PasswordRight(t.Integration.DirectoryKind)
+	}
+	return t.newReport(ResetFailed, false, fmt.Sprintf("the password of %s was not reset and may still log in (%s%s): %s, then repeat the command",
+		t.Username, why, detail, repair))
 }
 
 // UnverifiedReport returns the result for a user whose new password was sent, but is not proved for the given reason.

@@ -264,6 +264,7 @@ func refusalProblems() []problem {
 			charged(lockout.Charge{By: lockout.ByOperator, State: lockout.ChargeRefused, OtherPassword: true})(rotated)
 		}},
 		{"directory rejected", "directory", isPair, func(s *account.Snapshot) { s.Integration.DirectoryState = account.DirectoryRejected }},
+		{"directory may only read", "rotation", hasBoth, func(s *account.Snapshot) { s.Integration.Rotation.Error = account.DirectoryRefused }},
 		{"standby refused", "standby's login", isPair, ofStandby(charged(refused))},
 		{"others log in", "others", hasPassword, func(s *account.Snapshot) {
 			s.PodPasswordLoginAt = judged.Add(time.Second)

@@ -94,7 +94,12 @@ var adviceRules = map[string]func(advised) bool{
 		unconfirmed := slices.ContainsFunc(mounttest.CommandsIn(a.all()+" `"+a.RepairCommand+"`"), func(c mounttest.Command) bool {
 			return c.Path == "rotate/gl" && ((r.Pair && c.Fields["cas"] == nil) || (endsCopies && !r.Pair && c.Fields["force"] == nil))
 		})
-		return !unconfirmed && (!endsCopies || !a.rotates() || strings.Contains(a.Message, "copy"))
+		// In a real mount, auto_rotate=false rules out a stopped schedule.
+		return !unconfirmed && (!endsCopies || !a.rotates() || a.Reason == account.ReasonRotationStopped || strings.Contains(a.Message, "copy"))
+	},
+	"after a rotation without the right, no rotation is offered without naming that right": func(a advised) bool {
+		denied := a.has("directory may only read") && !a.has("directory rejected") && a.Reason != account.ReasonStandbyTrouble
+		return !denied || !strings.Contains(a.all(), "/rotate/gl") || strings.Contains(a.all(), "first make sure that")
 	},
 	"a disabled integration stores a changed password first": func(a advised) bool {
 		return !a.Integration.Disabled || a.Integration.NoPassword || a.Unreadable != nil || storesFirst.in(a.Message)

@@ -82,7 +82,7 @@ func notRotatedError(owner account.PasswordOwner, s account.Snapshot, outcome ro
 		words += ". No login was sent, because " + wording.DenialText(lockout.Decision{Denial: outcome.Denial, Until: outcome.RetryAt})
 	}
 
-	words += wording.RotationFailureAdvice(owner, outcome.Failure, s.Integration.Directory)
+	words += wording.RotationFailureAdvice(owner, outcome.Failure, s.Integration)
 	return &usererror.Error{
 		Code:      usererror.RotationFailed,
 		Text:      "nothing was rotated, because " + words,

@@ -83,7 +83,7 @@ func (b *backend) directoryRotationResponse(ctx context.Context, req request, ou
 			words += " (" + outcome.Detail + ")"
 		}
 		answer.AddWarning("not rotated: " + words +
-			wording.RotationFailureAdvice(account.PasswordOwner{Kind: account.OwnerDirectory, Name: req.name}, outcome.Failure, ""))
+			wording.RotationFailureAdvice(account.PasswordOwner{Kind: account.OwnerDirectory, Name: req.name}, outcome.Failure, account.Integration{}))
 	}
 
 	return answer, nil

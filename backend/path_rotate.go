@@ -229,7 +229,7 @@ func (b *backend) addRotationOutcome(answer *logical.Response, name string, vers
 		why = failureWithDetail(why, outcome)
 
 		owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: name}
-		answer.AddWarning("not rotated: " + why + wording.RotationFailureAdvice(owner, outcome.Failure, snapshot.Integration.Directory))
+		answer.AddWarning("not rotated: " + why + wording.RotationFailureAdvice(owner, outcome.Failure, snapshot.Integration))
 		if outcome.Denial != lockout.Allowed {
 			answer.AddWarning("no login was sent, because " + wording.DenialText(lockout.Decision{Denial: outcome.Denial, Until: outcome.RetryAt}))
 		}

@@ -2,13 +2,17 @@ package backend_test
 
 import (
 	"encoding/json"
+	"net/http"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/hashicorp/vault/sdk/logical"
+
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
@@ -68,6 +72,25 @@ func TestReminderRetiresNoPasswordBeforeTheMoveIsProved(t *testing.T) {
 				t.Errorf("with %s, got the step %q, want %q", step.want, got, step.next)
 			}
 		}
+	})
+}
+
+func TestReminderOffersARotationThatWorks(t *testing.T) {
+	t.Parallel()
+	withOwnCopy(t, func(m *mounttest.Mount) {
+		m.Patch("integrations/gl", map[string]any{"standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword})
+		denial := oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 401, Domain: true, Method: http.MethodPut, Count: 2}
+		mounttest.Must(t, m.Sim.Pod().Inject(denial))
+		revision := m.Read("report")["revision"]
+		m.RefusedAs(usererror.RotationFailed, logical.UpdateOperation, "rotate/gl", map[string]any{"force": true})
+
+		advice := reportedSince(m, revision).ReminderFacts(time.Now()).Advice()
+
+		if !strings.Contains(advice.Message, "User Administrator") {
+			t.Errorf("got the reminder %q, want the role that the directory lacked", advice.Message)
+		}
+		action, _ := mounttest.ParseCommand(advice.RepairCommand)
+		mounttest.AssertFields(t, action.Line, m.Ok(action.Operation, action.Path, action.Fields).Data, map[string]any{"rotated": true})
 	})
 }
 

@@ -43,6 +43,9 @@ func (s SetResponse) ConcernsUser() bool {
 	return s.Result == SetInvalid || status == http.StatusNotFound || status == http.StatusConflict
 }
 
+// LacksRight reports whether the directory declined the change without rejecting its own login. It may still be allowed to look users up.
+func (s SetResponse) LacksRight() bool { return s.Result == SetDenied && s.Login != LoginRefused }
+
 // SetPassword changes a user's password in a directory. The userID must be the Status.ID that LookUp returned for username.
 //
 // If an identity domain rejects the cached token, nothing was set, so SetPassword repeats the request with a new token. It never

@@ -439,19 +439,6 @@ func TestOneFailedRoundOfLongPeriodIsNotReported(t *testing.T) {
 	})
 }
 
-func TestRoundDoesNotClearRefusedPasswordChange(t *testing.T) {
-	t.Parallel()
-	withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		reader := oraclesim.Client{ID: "reader", Secret: mounttest.ClientKey, Rights: []oraclesim.Right{oraclesim.RightReadUsers}}
-		mounttest.Must(t, m.Sim.Pod().Domain.AddClient(reader))
-		m.Put("directories/reader", m.DomainFields(fields{"client_id": reader.ID}))
-		m.Patch("integrations/gl", fields{"directory": "reader"})
-		m.StatusOf(write, "rotate/gl", nil)
-		m.Advance(round)
-		mounttest.AssertFields(t, "after a round", m.Read("directories/reader"), fields{"state": "forbidden"})
-	})
-}
-
 func TestRoundWaitsAndSlowsDownAfter429(t *testing.T) {
 	t.Parallel()
 	for retryAfter, wait := range map[string]time.Duration{"": 4 * time.Second, "30": 30 * time.Second} {

@@ -173,12 +173,10 @@ func withoutExtraRequests(target oracle.Directory) oracle.Directory {
 }
 
 // saveHealthAfterPoll stores the directory's health if a round's request shows that its login was refused, or that it answers again. Other failures
-// are left to lookupRound.saveHealth. An answer does not clear DirectoryForbidden, because the right that the directory lacks may be one
-// that a lookup does not need.
+// are left to lookupRound.saveHealth.
 func (c *DirectoryClient) saveHealthAfterPoll(ctx context.Context, d account.Directory, look oracle.LookupResult) {
 	known, _ := c.store.Cache().Directory(d.Name)
-	state := known.Health.StateOf(d)
-	recovered := look.Answered() && state != account.DirectoryOK && state != account.DirectoryForbidden
+	recovered := look.Answered() && known.Health.StateOf(d) != account.DirectoryOK
 	if recovered || look.Login == oracle.LoginRefused {
 		c.saveHealth(ctx, d, look)
 	}

@@ -163,9 +163,6 @@ func (c *DirectoryClient) setPassword(ctx context.Context, i account.Integration
 	}
 
 	if setting, hasToken := c.oracle.SetPasswordByCachedToken(ctx, d.target, userID, i.Username, password); hasToken {
-		if setting.Result == oracle.SetDenied {
-			c.saveHealth(ctx, d.Directory, oracle.LookupResult{Login: setting.Login, Answer: setting.Answer})
-		}
 		return setting, nil
 	}
 
@@ -181,7 +178,7 @@ func (c *DirectoryClient) setPassword(ctx context.Context, i account.Integration
 	})
 
 	switch {
-	case setting.ConcernsUser(): // the directory itself works
+	case setting.ConcernsUser(), setting.LacksRight(): // the directory's state is about its login and its lookups
 		return setting, nil
 	case setting.Answer.Outcome != "": // the request was attempted, so return its result even if the ledger update failed
 		c.saveHealth(ctx, d.Directory, oracle.LookupResult{Login: setting.Login, Answer: setting.Answer})

@@ -16,7 +16,7 @@ import (
 const (
 	setAndStore = "set a new password in Fusion, and store it in Vault"
 	// enterValid is the step for action=adopt. An empty password gets an error that explains how to release the account instead.
-	enterValid = "run the command to test the login again. Enter the valid password, or nothing if you do not know it"
+	enterValid = "run the command to test the login. Enter the valid password, or nothing if you do not know it"
 	// resetCountClause says how to reset Oracle's count of failed logins. It begins with a lock, because only a locked user can be
 	// unlocked.
 	resetCountClause = "lock and unlock the account or sign in once with the right password"

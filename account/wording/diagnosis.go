@@ -34,6 +34,7 @@ type diagnosis struct {
 	changePasswordStep      string // the step to show with changePasswordCommand; if empty, repairStep is shown
 	mayBeLock               bool   // whether the account may merely be locked, so that an unlock alone would repair it
 	lockRisk                string // the one of causes which says that one more failed login may lock the account, or ""
+	missingRight            string // the right that a directory needs before the action, a rotation, can work
 	followUpStep            string // what remains to do when step is done
 	passwordLoginsEndedStep string // what to do in place of step if Oracle has ended password logins
 }
@@ -48,6 +49,7 @@ func (d diagnosis) do(step string, a action) diagnosis {
 	d.changePasswordCommand = ""
 	d.changePasswordStep = ""
 	d.followUpStep = ""
+	d.missingRight = ""
 	return d
 }
 
@@ -65,7 +67,7 @@ func (d diagnosis) withFollowUpStep(step string) diagnosis {
 // alternativeRepairText returns the steps and the command of d as one text, to offer them as another repair. The purpose introduces the
 // command, as in "To store the password".
 func (d diagnosis) alternativeRepairText(purpose string) string {
-	return Paragraph(d.step, d.followUpStep, offerCommandText(purpose, d.action))
+	return Paragraph(d.missingRight, d.step, d.followUpStep, offerCommandText(purpose, d.action))
 }
 
 // withStepForChangePassword returns d with the step to show if the agent's command change-password becomes the action.
@@ -189,15 +191,18 @@ func (d diagnosis) advice() Advice {
 		}
 		d = d.do(d.guidedStep(), unclassifiedAction(d.changePasswordCommand))
 	}
-	if d.lockRisk != "" { // notes are added last, so caution cannot move them
+
+	// Notes would distract from a step that prevents a lock, or without which the command fails.
+	if d.lockRisk != "" || d.missingRight != "" {
 		d = d.warn(d.notes...)
 		d.notes = nil
 	}
+
 	if d.passwordLoginsEndedStep != "" && d.step != "" {
 		d.step = "Otherwise, " + lowerFirst(d.step)
 	}
 
-	steps := []string{d.passwordLoginsEndedStep, d.step, d.followUpStep}
+	steps := []string{d.missingRight, d.passwordLoginsEndedStep, d.step, d.followUpStep}
 	return Advice{
 		Message:       Paragraph(slices.Concat([]string{d.effect}, d.causes, []string{d.guess, d.quote}, steps, d.notes, d.otherWarnings)...),
 		RepairCommand: d.action.command,

@@ -98,7 +98,7 @@ func diagnoseDirectory(d account.Directory, h account.DirectoryHealth, reason ac
 		}
 		return directoryRefused(d, h, hold, detail, now)
 	case account.DirectoryReasonForbidden:
-		return because(fmt.Sprintf("%s is not allowed to look users up or set their passwords%s.", d.UserOrClientID, detail)).
+		return because(fmt.Sprintf("%s is not allowed to look users up%s.", d.UserOrClientID, detail)).
 			do(sentence(RightsAdvice(d.Kind)), action{})
 	case account.DirectoryReasonUnreachable: // handled after the switch
 	}

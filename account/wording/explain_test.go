@@ -84,7 +84,7 @@ func TestMessagesNameNextStep(t *testing.T) {
 		},
 		"locked by a reset": {[]accounttest.Change{lockedBy(oracle.LockedByReset)}, []string{"(failed_reset)"}, "failed logins"},
 		"inactive": {
-			[]accounttest.Change{accounttest.WithView(accounttest.Uncounted(oracle.No))}, []string{"not active", "activate or unlock"}, "",
+			[]accounttest.Change{accounttest.WithView(accounttest.Uncounted(oracle.No))}, []string{"inactive", "activate or unlock"}, "",
 		},
 		"must change": {
 			[]accounttest.Change{accounttest.WithView(accounttest.MustChangeView)},
@@ -520,7 +520,8 @@ func TestEveryRotationFailureHasMessage(t *testing.T) {
 			}
 
 			seen[words] = why
-			words += wording.RotationFailureAdvice(account.PasswordOwner{Kind: account.OwnerIntegration, Name: "gl"}, why, directory)
+			words += wording.RotationFailureAdvice(account.PasswordOwner{Kind: account.OwnerIntegration, Name: "gl"}, why,
+				account.Integration{Directory: directory})
 			if directory != "" && !strings.Contains(words, expectedAdvice[why]) {
 				t.Errorf("%s does not name %q: %q", why, expectedAdvice[why], words)
 			}

@@ -40,7 +40,7 @@ func (t messageInput) inactive() diagnosis {
 	if t.Ledger.ReaderFailures > 0 {
 		steps = "activate the user, lock and unlock it"
 	}
-	return t.diagnoseLockedOrInactive(t.Integration.Username+" is not active, which means suspended or, on some pods, locked", steps)
+	return t.diagnoseLockedOrInactive(t.Integration.Username+" is inactive, which means suspended or, on some pods, locked", steps)
 }
 
 // diagnoseLockedOrInactive returns the diagnosis for a user whom the directory shows as locked or inactive. The steps say how to unlock or

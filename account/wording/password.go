@@ -47,6 +47,15 @@ func (t messageInput) prefersRotation() bool {
 
 // withRotationRepair returns d with a rotation as its action, or with the repair that must precede one.
 func (t messageInput) withRotationRepair(d diagnosis, step string) diagnosis {
+	d = t.withRotationStep(d, step)
+	if d.action.kind == rotateAction {
+		d.missingRight = t.missingRightText()
+	}
+	return d
+}
+
+// withRotationStep is like withRotationRepair, for a diagnosis that already says why the last rotation failed.
+func (t messageInput) withRotationStep(d diagnosis, step string) diagnosis {
 	i := t.Integration
 	record := t.EffectiveRecord()
 	switch lacking := t.StandbyLacks(); {
@@ -87,7 +96,8 @@ func (t messageInput) withRotationAlternativeIf(d diagnosis, condition string) d
 		ended = "the standby's password"
 	}
 
-	return d.warn(offerCommandText(condition+", after which applications with a copy of "+ended+" fail", rotateCommand(t.Snapshot)))
+	offer := offerCommandText(condition+", after which applications with a copy of "+ended+" fail", rotateCommand(t.Snapshot))
+	return d.warn(Paragraph(t.missingRightText(), offer))
 }
 
 // withoutEarlyRotation returns d, but replaces a rotation that would end a pair's previous password while applications may still cache it.
@@ -377,5 +387,5 @@ const rotateAfterFixStep = "When the cause is fixed, run the command to rotate t
 // withFailedRotationRepair returns d with the reason why the last rotation failed, and the way to repeat it.
 func (t messageInput) withFailedRotationRepair(d diagnosis) diagnosis {
 	d.causes = []string{strings.Join(d.causes, " ") + " The last rotation failed, because " + RotationErrorText(t.Integration) + "."}
-	return t.withRotationRepair(d, rotateAfterFixStep)
+	return t.withRotationStep(d, rotateAfterFixStep)
 }

@@ -88,7 +88,11 @@ func RefusalBlocksRotationWarning(s account.Snapshot, now time.Time) string {
 	if s.AnyPasswordLikelyRefused(now) {
 		return "not rotated: " + RotationFailureText(s, account.PasswordNotOwn, now)
 	}
-	return "not rotated: " + RotationNotStartedText(s.Integration, account.PasswordNotOwn) + " with `" + rotateCommand(s).command + "`"
+	offer := "not rotated: " + RotationNotStartedText(s.Integration, account.PasswordNotOwn) + " with `" + rotateCommand(s).command + "`"
+	if right := (messageInput{Snapshot: s}).missingRightText(); right != "" {
+		return offer + ". " + strings.TrimSuffix(right, ".")
+	}
+	return offer
 }
 
 // UnreadDomainPolicyWarning returns a warning if the identity domain knows the user but its password policy could not be read, or "".

@@ -25,8 +25,9 @@ type ReminderFacts struct {
 
 	CanRotate                   bool
 	ApplicationsFollowRotations bool
-	PasswordUnused              bool // applications read tokens, but not the password
-	Retirable                   bool // the engine advises retiring the password instead of replacing it
+	RotationDenial              string // the engine's explanation, if Oracle did not allow the last rotation
+	PasswordUnused              bool   // applications read tokens, but not the password
+	Retirable                   bool   // the engine advises retiring the password instead of replacing it
 	// OmitChangePasswordCommand is set if change-password does not help, because a rotation is unfinished or applications read only tokens.
 	OmitChangePasswordCommand bool
 }
@@ -72,6 +73,9 @@ func (r ReminderFacts) Advice() Advice {
 		d = t.withManualChangeBeforeExpiry(d)
 	}
 
+	if d.action.kind == rotateAction && r.RotationDenial != "" {
+		d.missingRight = "At the last rotation, " + r.RotationDenial + "."
+	}
 	if !r.Expiry.IsZero() {
 		d = d.withStepForChangePassword(expiryStep)
 	}

@@ -102,7 +102,7 @@ func (t messageInput) scheduledRotationFailed() diagnosis {
 	}
 
 	d := because("The scheduled rotation failed, because " + RotationErrorText(t.Integration) + ".")
-	return t.withRotationRepair(d, rotateAfterFixStep).withFollowUpStep("The next scheduled attempt is on " + clock.Stamp(next) + ".")
+	return t.withRotationStep(d, rotateAfterFixStep).withFollowUpStep("The next scheduled attempt is on " + clock.Stamp(next) + ".")
 }
 
 // standbyExpiryText returns a sentence about the expiry of the standby's password, if that is near and an application may still use a copy

@@ -8,7 +8,6 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
-	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 // RotationErrorText describes why the last rotation failed, or returns "" if it did not fail.
@@ -51,8 +50,8 @@ func RotationFailureText(s account.Snapshot, why account.RotationFailure, now ti
 }
 
 // RotationFailureAdvice returns the end of an error or warning about a rotation that failed: the command for the next step, with
-// shell.AnyMount for the mount. It returns "" if no command helps. The directory is the one that sets the password, if any.
-func RotationFailureAdvice(o account.PasswordOwner, why account.RotationFailure, directory string) string {
+// shell.AnyMount for the mount. It returns "" if no command helps. The integration is the zero value if the owner is a directory.
+func RotationFailureAdvice(o account.PasswordOwner, why account.RotationFailure, i account.Integration) string {
 	switch why { //nolint:exhaustive // the text of the others names the repair
 	case account.NoWay:
 		if o.Kind == account.OwnerIntegration {
@@ -64,8 +63,9 @@ func RotationFailureAdvice(o account.PasswordOwner, why account.RotationFailure,
 		}
 		return statusAdvice(o)
 	case account.DirectoryUnanswered, account.DirectoryRefused, account.DirectoryForbids:
-		if directory != "" {
-			return ". To see the directory, run `" + shell.AnyMount.Read("directories/"+directory) + "`"
+		lacksRight := why == account.DirectoryRefused && i.DirectoryState == account.DirectoryOK // the directory's status does not show that
+		if i.Directory != "" && !lacksRight {
+			return ". To see the directory, run `" + shell.AnyMount.Read("directories/"+i.Directory) + "`"
 		}
 	case account.LoginsCharged, account.LoginHeldBack, account.PasswordNotOwn, account.NotProved, account.CurrentRefused, account.OutcomeUnknown:
 		return statusAdvice(o)
@@ -149,10 +149,22 @@ func setPasswordDeniedText(i account.Integration) string {
 	switch {
 	case i.DirectoryState == account.DirectoryRejected:
 		return fmt.Sprintf("Oracle rejects the directory's own password or secret. Fix the directory %s first", i.Directory)
-	case i.DirectoryKind == oracle.IdentityDomain:
-		return fmt.Sprintf("the identity domain rejected the client of the directory %s. Check that the client exists, is active and has the app role "+
-			"User Administrator", i.Directory)
+	case i.Directory == "":
+		return "Oracle did not let the user change its own password. Make sure that the user has " + account.PasswordRight(i.DirectoryKind)
 	}
-	return "Oracle did not allow the password change. Check the login and the role (Use REST Service - Identity Integration) of the directory, or of " +
-		"the user if the user sets its own password"
+	return "Oracle did not let the directory " + i.Directory + " set the password. Make sure that the directory has " + account.PasswordRight(i.DirectoryKind)
+}
+
+// missingRightText returns the sentence that precedes any advice to rotate, if Oracle did not allow the last rotation. Otherwise it returns "".
+func (t messageInput) missingRightText() string {
+	i := t.Integration
+	if i.Rotation.Error != account.DirectoryRefused || t.directoryNeedsRepair() {
+		return ""
+	}
+
+	holder := "the directory " + i.Directory
+	if i.Directory == "" {
+		holder = "the user"
+	}
+	return "Oracle refused the last rotation, so first make sure that " + holder + " has " + account.PasswordRight(i.DirectoryKind) + "."
 }

@@ -95,6 +95,9 @@ func (s Status) ReminderFacts(now time.Time) wording.ReminderFacts {
 	if s.Standby != nil {
 		r.StandbyUsername = s.Standby.Username
 	}
+	if failure, explanation := ParseRotationError(s.RotationError); failure == account.DirectoryRefused {
+		r.RotationDenial = explanation
+	}
 
 	return r
 }
