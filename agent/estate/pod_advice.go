@@ -65,6 +65,9 @@ func oracleMessageText(members []Symptom) (text string) {
 // seeStatusAdvice is the last sentence of advice whose command shows the status of only the first of several integrations.
 const seeStatusAdvice = " Run the status command for each integration, to see its next step."
 
+// recoverAdvice names the repair of a refreshed pod, in a message that has another command.
+const recoverAdvice = " If the pod was refreshed, use the agent's command recover instead, first with --dry-run."
+
 // stopApplicationsAdvice is the first step when a pod rejects several users, because applications that keep failing to log in lock their
 // users.
 const stopApplicationsAdvice = " Stop all applications whose logins fail."
@@ -80,7 +83,7 @@ func refusalsNearDeadlineMessage(releases bool) string {
 	const opening = "Applications probably cannot log in. Oracle rejects several users of this pod."
 	if releases {
 		return opening + stopApplicationsAdvice + " Do not change any password until you know the cause. If it was an outage, run the " +
-			"command, which tests each login once. If the pod was refreshed, follow the runbook. If Oracle has ended password logins, switch " +
+			"command, which tests each login once." + recoverAdvice + " If Oracle has ended password logins, switch " +
 			"to tokens from a signer (a private key in Vault) or a client secret."
 	}
 	return opening + " " + wording.DeadlineAdvice + " Otherwise, look in Fusion for locks and changed passwords." + seeStatusAdvice
@@ -90,8 +93,8 @@ func refusalsNearDeadlineMessage(releases bool) string {
 func unansweredLoginAdvice(first Symptom) wording.Advice {
 	return wording.Advice{
 		Message: "Applications probably cannot reach Oracle. Logins of several users of this pod got no response, so the engine has stopped " +
-			"logging in. Do not change any password yet. When the pod accepts logins again, run the command, which tests each user's login once. If " +
-			"the pod was refreshed from another environment, follow the runbook instead.",
+			"logging in. Do not change any password yet. When the pod accepts logins again, run the command, which tests each user's login once." +
+			recoverAdvice,
 		RepairCommand: podReleaseCommand(first),
 	}
 }
@@ -122,7 +125,7 @@ func refusalAdvice(reason account.Reason, first Symptom, released bool) (wording
 			return wording.Advice{
 				Message: "Applications probably cannot log in. Oracle still rejects several users of this pod after another try. Look in Fusion for " +
 					"locks, and for expired or changed passwords. If the whole pod was failing, wait until it works, and then retry the logins " +
-					"with the same release command as before." + seeStatusAdvice,
+					"with the same release command as before." + recoverAdvice + seeStatusAdvice,
 				RepairCommand: show,
 			}, true
 		}
@@ -130,7 +133,7 @@ func refusalAdvice(reason account.Reason, first Symptom, released bool) (wording
 			Message: "Applications probably cannot log in. Oracle rejects several users of this pod. The likely cause is an outage, a block on Vault's " +
 				"IP address, or an environment refresh." + stopApplicationsAdvice +
 				" Do not change any password yet. When the pod accepts logins again, run the command, which tests each user's login once. If logins " +
-				"still fail, or if the pod was refreshed, follow the runbook.",
+				"still fail, follow the runbook." + recoverAdvice,
 			RepairCommand: release,
 		}, true
 	case account.ReasonTokenRefused:
@@ -151,8 +154,9 @@ func refusalAdvice(reason account.Reason, first Symptom, released bool) (wording
 	case account.ReasonSetElsewhere:
 		return wording.Advice{
 			Message: "Applications cannot log in. Somebody has set other passwords for several users of this pod." + stopApplicationsAdvice +
-				" If the pod was refreshed from another environment, follow the runbook to replace all passwords." + seeStatusAdvice,
-			RepairCommand: show,
+				" If the pod was refreshed from another environment, run the recover command to see which passwords it would replace, and repeat " +
+				"that command without --dry-run. If there was no refresh, run the agent's status command for each integration, to see its next step.",
+			RepairCommand: AgentCommandLine("recover", first.Mount, "--pod", PodHostPort(first.ServerURL), "--before", "now", "--dry-run"),
 		}, true
 	case account.ReasonUnlockedWaiting:
 		return wording.Advice{

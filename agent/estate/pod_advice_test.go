@@ -49,3 +49,24 @@ func TestThreeUnansweredUsersGetThePodsRelease(t *testing.T) {
 		}
 	}
 }
+
+func TestAdviceAfterARefreshLeadsToRecover(t *testing.T) {
+	t.Parallel()
+	first := estate.Symptom{Mount: "erp-test", ServerURL: "https://pod.example:8443", IntegrationName: "gl"}
+	released, late := first, first
+	released.RefusedAfterRelease = true
+	late.PasswordLoginsMaybeEnded = true
+
+	advice, _ := estate.CausesByIntegration{}.PodAdvice(account.ReasonSetElsewhere, []estate.Symptom{first, first})
+	if want := "oracle-financials-agent recover --mount erp-test --pod pod.example:8443 --before now --dry-run"; advice.RepairCommand != want {
+		t.Errorf("got the command %q, want %q", advice.RepairCommand, want)
+	}
+
+	// Without an identity domain, a refresh looks like an outage.
+	for name, s := range map[string]estate.Symptom{"at first": first, "after a release": released, "near the deadline": late} {
+		advice, _ := estate.CausesByIntegration{}.PodAdvice(account.ReasonLoginRefused, []estate.Symptom{s, s})
+		if !strings.Contains(advice.Message, "recover") || !strings.Contains(advice.Message, "--dry-run") {
+			t.Errorf("%s: got %q, want recover with --dry-run", name, advice.Message)
+		}
+	}
+}
