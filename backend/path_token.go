@@ -92,7 +92,6 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 				"or get the password with `vault read MOUNT/creds/%[1]s`", req.name)
 	}
 
-	b.store.RecordTokenRead(req.name)
 	if err := checkEntryAndSignerEnabled(b.cache, req.name); err != nil {
 		return nil, err
 	}
@@ -105,6 +104,9 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 	if err := cmp.Or(checkEntryAndSignerEnabled(b.cache, req.name), err); err != nil {
 		return nil, err
 	}
+
+	// A refused read does not show that an application can do without the password.
+	b.store.RecordTokenRead(req.name)
 
 	now := clock.Monotonic()
 	remaining := token.Left(now)

@@ -113,7 +113,7 @@ type readTracker struct {
 type integrationReads struct {
 	lastNonTokenRead        time.Time          // the last read of a password or a client secret
 	lastPasswordReadAt      time.Time          // the last read of a password
-	tokenRequests           account.ReadSeries // the latest series of requests for a token
+	tokenReads              account.ReadSeries // the latest series of reads that returned a token
 	lastPasswordStateReadAt time.Time          // the last read that asked for the password state
 	servedTTLByVersion      [2]servedTTLExpiry // for the last two credential versions, indexed by version%2
 	hours                   []hourOfReads      // unsorted; only hours with reads
@@ -173,14 +173,14 @@ func (t *readTracker) getOrCreateReads(name string, now time.Time) *integrationR
 	return t.byName[name]
 }
 
-// recordTokenRead records a request for a token, and reports whether it is the first in 24 hours.
+// recordTokenRead records a read of a token, and reports whether it is the first in 24 hours.
 func (t *readTracker) recordTokenRead(name string, now time.Time) (first bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	r := t.getOrCreateReads(name, now)
-	first = now.Sub(r.tokenRequests.Last) > account.Day
+	first = now.Sub(r.tokenReads.Last) > account.Day
 	at := now.UTC().Truncate(time.Second)
-	r.tokenRequests = r.tokenRequests.With(account.ReadSeries{First: at, Last: at})
+	r.tokenReads = r.tokenReads.With(account.ReadSeries{First: at, Last: at})
 	return first
 }
 
@@ -196,7 +196,7 @@ func (t *readTracker) lastReads(name string, stored cachedRecordEntry) account.U
 
 	if r, found := t.byName[name]; found {
 		last.PasswordReadAt = clock.Later(last.PasswordReadAt, r.lastPasswordReadAt).UTC().Truncate(time.Second)
-		last.TokenReads = last.TokenReads.With(r.tokenRequests)
+		last.TokenReads = last.TokenReads.With(r.tokenReads)
 	}
 	return last
 }
@@ -220,7 +220,7 @@ func (s *Store) RecordClientSecretRead(name, entity string) {
 	u.getOrCreateReads(name, now).countNonTokenRead(entity, now)
 }
 
-// RecordTokenRead records that an application asked for a token, whether or not it got one.
+// RecordTokenRead records that an application got a token.
 func (s *Store) RecordTokenRead(name string) {
 	if s.cache.credentialReads.recordTokenRead(name, clock.Now()) {
 		s.cache.MarkChangedForReport([]string{name}) // the password may have become unused

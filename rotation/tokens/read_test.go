@@ -181,3 +181,29 @@ func TestMissingTokenOrPasswordNamesOtherPath(t *testing.T) {
 		t.Errorf("tokens of %s are listed", list)
 	}
 }
+
+func TestRefusedReadOfTokenCountsAsNoRead(t *testing.T) {
+	t.Parallel()
+	for name, stopTokens := range map[string]func(*mounttest.Mount){
+		"the signer is disabled": func(m *mounttest.Mount) { m.Patch("signers/fin", map[string]any{"disabled": true}) },
+		"the domain is down":     func(m *mounttest.Mount) { mounttest.Must(m.T, m.Sim.Pod().SetDomainDown(true)) },
+		"the domain refuses the application": func(m *mounttest.Mount) {
+			mounttest.Must(m.T, m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, false))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+				addSigner(m, nil)
+				stopTokens(m)
+				m.Advance(2 * time.Hour) // the cached token expires
+
+				if token, _ := readToken(m.T.Context(), m); token != "" {
+					m.T.Fatal("the read returned a token, want an error")
+				}
+
+				usage := m.Read("status/gl")["usage"].(map[string]any)
+				mounttest.AssertExactFields(m.T, usage, map[string]any{"token_last_read_time": nil, "token_reads_since": nil})
+			})
+		})
+	}
+}
