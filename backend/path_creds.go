@@ -333,7 +333,7 @@ func (b *backend) credsRead(ctx context.Context, req request) (*logical.Response
 		addOAuthClientFields(data, entry)
 		data["client_secret"] = entry.Client.Secret.Reveal()
 		data["rotation_period"] = seconds(cmp.Or(served.policy.ClientSecretMaxAge, account.MaxPeriod)) // no rotation schedule applies
-		b.store.RecordClientSecretRead(req.name, req.EntityID)
+		b.store.RecordClientSecretRead(req.name, entry.ClientSecretRevision(), req.EntityID)
 	}
 
 	if watch := served.watch; watch.State != "" { // the request has watch=true

@@ -55,9 +55,10 @@ func statusSchema() map[string]*framework.FieldSchema {
 		"standby":  mapField("For a pair: the status of the standby account, with its username and the same fields as for the current account."),
 		"warnings": {Type: framework.TypeStringSlice, Description: "Warnings about the settings, and advice that is not in message."},
 		"usage": mapField("Who reads the credential. The map counts the reads of the password or client secret that this process served in the " +
-			"last 24 hours. For the password, it also has password_reads_since, password_last_read_time, and password_readers, which lists the " +
-			"last readers with display_name, entity_id and time. For tokens, it has token_last_read_time and token_reads_since. After 35 days " +
-			"without a read of a token, token_reads_since starts again."),
+			"last 24 hours. These counts and last_read_time start again after a switch between a password and a client secret. For the " +
+			"password, the map also has password_reads_since, password_last_read_time, and password_readers, which lists the last readers with " +
+			"display_name, entity_id and time. For tokens, it has token_last_read_time and token_reads_since. A read counts only if it returned " +
+			"a token. After 35 days without a read of a token, token_reads_since starts again."),
 		"username":     textField("The Oracle user that applications get. For a pair, this is the current account."),
 		"server_url":   textField("URL of the pod."),
 		"owner":        textField("Person or team responsible for the integration."),

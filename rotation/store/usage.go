@@ -112,6 +112,7 @@ type readTracker struct {
 
 type integrationReads struct {
 	lastNonTokenRead        time.Time          // the last read of a password or a client secret
+	lastSecretRevision      string             // the client secret that this read returned; empty for a password
 	lastPasswordReadAt      time.Time          // the last read of a password
 	tokenReads              account.ReadSeries // the latest series of reads that returned a token
 	lastPasswordStateReadAt time.Time          // the last read that asked for the password state
@@ -151,12 +152,21 @@ func (t *readTracker) recordPasswordRead(name, entity, displayName string, now t
 	first = now.Sub(r.lastPasswordReadAt) > account.Day
 	r.lastPasswordReadAt = now
 	r.readers = withReader(r.readers, PasswordReader{displayName, entity, now.UTC().Truncate(time.Second)})
-	r.countNonTokenRead(entity, now)
+	r.countNonTokenRead("", entity, now)
 	return first
 }
 
-// countNonTokenRead adds a read of a password or a client secret.
-func (r *integrationReads) countNonTokenRead(entity string, now time.Time) {
+// countsClientSecret reports whether lastNonTokenRead and hours describe reads of a client secret, and not of a password.
+func (r *integrationReads) countsClientSecret() bool { return r.lastSecretRevision != "" }
+
+// countNonTokenRead adds a read of the client secret with the given revision, or of a password if the revision is empty. The count starts
+// again after a switch between the two, because reads of the one say nothing about the other.
+func (r *integrationReads) countNonTokenRead(secretRevision, entity string, now time.Time) {
+	if r.countsClientSecret() != (secretRevision != "") {
+		r.hours = nil
+	}
+
+	r.lastSecretRevision = secretRevision
 	r.lastNonTokenRead = now
 	slot := r.counter(now.Unix() / 3600)
 	slot.count++
@@ -211,13 +221,21 @@ func (s *Store) RecordPasswordRead(name string, entry IntegrationEntry, entity, 
 
 // RecordClientSecretRead counts a read of a client secret. It does not count as a password read, which would make it seem that applications still
 // need a password that was removed from the integration.
-func (s *Store) RecordClientSecretRead(name, entity string) {
-	u := &s.cache.credentialReads
-	u.mu.Lock()
-	defer u.mu.Unlock()
+func (s *Store) RecordClientSecretRead(name, secretRevision, entity string) {
+	if s.cache.credentialReads.recordClientSecretRead(name, secretRevision, entity, clock.Now()) {
+		s.cache.MarkChangedForReport([]string{name}) // the status page shows whether the secret was read
+	}
+}
 
-	now := clock.Now()
-	u.getOrCreateReads(name, now).countNonTokenRead(entity, now)
+// recordClientSecretRead records a read of a client secret, and reports whether it is the first of that secret.
+func (t *readTracker) recordClientSecretRead(name, secretRevision, entity string, now time.Time) (first bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+
+	r := t.getOrCreateReads(name, now)
+	first = r.lastSecretRevision != secretRevision
+	r.countNonTokenRead(secretRevision, entity, now)
+	return first
 }
 
 // RecordTokenRead records that an application got a token.
@@ -255,8 +273,10 @@ func (t *readTracker) initOnce(now time.Time) {
 	}
 }
 
-// SecretReadStats returns the reads of an integration's password or client secret in the last 24 hours.
+// SecretReadStats returns the reads in the last 24 hours of an integration's client secret or, if it has none, of its password.
 func (c *Cache) SecretReadStats(name string, now time.Time) SecretReadStats {
+	entry, _ := c.EntryOf(name)
+
 	t := &c.credentialReads
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -264,7 +284,7 @@ func (c *Cache) SecretReadStats(name string, now time.Time) SecretReadStats {
 	t.initOnce(now)
 	report := SecretReadStats{Since: t.trackingSince}
 	r, found := t.byName[name]
-	if !found {
+	if !found || r.countsClientSecret() != (entry.Client != nil) {
 		return report
 	}
 

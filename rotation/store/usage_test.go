@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
 func TestUsageCountsReadsOfLast24Hours(t *testing.T) {
@@ -37,6 +38,52 @@ func TestUsageCountsReadsOfLast24Hours(t *testing.T) {
 		time.Sleep(24 * time.Hour)
 		if got := usage(); got != int64(0) {
 			t.Errorf("after a day without a read, %v reads are reported", got)
+		}
+	})
+}
+
+func TestReadsOfPasswordAndClientSecretAreCountedApart(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		m.AddOAuthClient(mounttest.OAuthID, mounttest.OAuthSecret)
+		wantReads := func(when string, want int) {
+			m.T.Helper()
+			usage := m.Read("status/gl")["usage"].(map[string]any)
+			mounttest.AssertFields(m.T, when, usage, map[string]any{"reads_24h": want, "readers_24h": want})
+			if _, got := usage["last_read_time"]; got != (want > 0) {
+				m.T.Errorf("%s: the usage has last_read_time: %t, want %t", when, got, want > 0)
+			}
+		}
+		m.Read("creds/gl")
+
+		m.Patch("integrations/gl", m.OAuthFields(map[string]any{"password": nil, "replace_user": true}))
+		wantReads("after the switch from the password", 0)
+
+		m.Read("creds/gl")
+		wantReads("after a read of the secret", 1)
+
+		mounttest.Must(m.T, m.Sim.Pod().Domain.SetApplicationSecret(mounttest.OAuthID, "idcscs-second-2c3d"))
+		m.Patch("integrations/gl", map[string]any{"client_secret": "idcscs-second-2c3d"})
+		wantReads("after a new secret", 1)
+
+		m.Patch("integrations/gl", m.Fields(map[string]any{"client_secret": nil, "replace_user": true}))
+		wantReads("after the way back to a password", 0)
+	})
+}
+
+func TestOnlyFirstReadOfClientSecretChangesTheReport(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		m.AddOAuthClient(mounttest.OAuthID, mounttest.OAuthSecret)
+		m.Put("integrations/ap", m.OAuthFields(nil))
+		m.Advance(time.Minute)
+
+		for i, want := range []string{"ap", ""} {
+			revision := m.Read("report")["revision"]
+			m.Read("creds/ap")
+			if got := mounttest.ReportNames(m.ReadSince(revision)); got != want {
+				m.T.Errorf("after read %d, the report of changes has %q, want %q", i+1, got, want)
+			}
 		}
 	})
 }
