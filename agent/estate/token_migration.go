@@ -20,7 +20,7 @@ type TokenAccessStatus struct {
 	CertificateExpiry *time.Time `json:"certificate_expiry_time"`
 }
 
-// PasswordUsage describes the reads of an integration's password, and of the tokens that replace it.
+// PasswordUsage describes the reads of an integration's password, and of the tokens or the client secret that replace it.
 type PasswordUsage struct {
 	ProcessTrackedSince *time.Time       `json:"since"` // when the plugin process started counting reads
 	LastRead            *time.Time       `json:"password_last_read_time"`
@@ -28,6 +28,9 @@ type PasswordUsage struct {
 
 	TokensReadSince *time.Time `json:"token_reads_since"`
 	LastTokenRead   *time.Time `json:"token_last_read_time"`
+
+	// LastSecretRead is the last read since ProcessTrackedSince of the client secret or, if the integration has none, of the password.
+	LastSecretRead *time.Time `json:"last_read_time"`
 }
 
 // PasswordReader is a Vault client that has read a password.
@@ -76,12 +79,21 @@ const (
 	StepMove    MigrationStep = "tokens_unread" // the token works, but nobody reads it, so the application may have a copy of the password
 	StepWait    MigrationStep = "wait"          // the password is unused, but the move to tokens is not proved yet
 	StepRemove  MigrationStep = "remove"        // the password is no longer read and can be removed
-	StepDone    MigrationStep = "done"          // the token works and has been read, and no password is stored
+
+	// The client secret works, but no read is known. Nothing is left to do, because a connector that cannot read Vault never causes one.
+	StepSecretWorks MigrationStep = "secret_works"
+	// The token works, no password is stored, and a token or the client secret has been read.
+	StepDone MigrationStep = "done"
 )
+
+// Finished reports whether the step leaves nothing to do in Vault.
+func (s MigrationStep) Finished() bool { return s == StepSecretWorks || s == StepDone }
 
 // MigrationSteps lists every step.
 func MigrationSteps() []MigrationStep {
-	return []MigrationStep{StepEnable, StepHolder, StepSigner, StepToken, StepVerify, StepReaders, StepMove, StepWait, StepRemove, StepDone}
+	return []MigrationStep{
+		StepEnable, StepHolder, StepSigner, StepToken, StepVerify, StepReaders, StepMove, StepWait, StepRemove, StepSecretWorks, StepDone,
+	}
 }
 
 // NextMigrationStep returns the next step in the integration's migration to tokens.
@@ -97,10 +109,12 @@ func (s Status) NextMigrationStep() MigrationStep {
 		return StepToken
 	case s.Token.LastSuccess == nil, s.Token.State == account.StateUnreachable:
 		return StepVerify
-	case s.Access == account.AccessToken && s.Usage.LastTokenRead == nil && !s.HasClientSecret(): // a connector requests its own tokens
-		return StepMove
-	case s.Access == account.AccessToken:
+	case s.Access == account.AccessToken && s.Usage.LastTokenRead != nil, s.clientSecretWasRead():
 		return StepDone
+	case s.HasClientSecret():
+		return StepSecretWorks
+	case s.Access == account.AccessToken:
+		return StepMove
 	}
 
 	switch s.Retirement {
@@ -115,6 +129,15 @@ func (s Status) NextMigrationStep() MigrationStep {
 	case account.RetirementNeedsTokens:
 	}
 	return StepVerify
+}
+
+// clientSecretWasRead reports whether a read has returned the integration's present client secret, and not only one that it has replaced.
+func (s Status) clientSecretWasRead() bool {
+	read := s.Usage.LastSecretRead
+	if !s.HasClientSecret() || read == nil {
+		return false
+	}
+	return len(s.Users) == 0 || !read.Before(s.Users[0].FirstStoredAt)
 }
 
 // needsRepair reports whether the token is known not to work. An unreachable pod does not show that.

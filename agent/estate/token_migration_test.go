@@ -2,6 +2,7 @@ package estate_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -19,6 +20,13 @@ func TestNextStep(t *testing.T) {
 	refused := &estate.TokenAccessStatus{Severity: account.SeverityCritical, LastSuccess: before}
 	troubled := &estate.TokenAccessStatus{Severity: account.SeverityWarning, Reason: account.ReasonSignerTrouble, LastSuccess: before}
 	read := estate.PasswordUsage{LastTokenRead: before}
+	secretRead := estate.PasswordUsage{LastSecretRead: before}
+	withSecret := func(usage estate.PasswordUsage) estate.Status {
+		return estate.Status{Access: account.AccessToken, Token: works, ClientID: "app", Usage: usage}
+	}
+
+	replaced := withSecret(secretRead)
+	replaced.Users = []account.UserAuditFacts{{FirstStoredAt: before.Add(time.Second)}}
 
 	reached := map[estate.MigrationStep]bool{}
 	for name, row := range map[string]struct {
@@ -39,7 +47,11 @@ func TestNextStep(t *testing.T) {
 		"disabled":                            {estate.Status{Access: account.AccessToken, Token: works, Disabled: true}, estate.StepEnable},
 		"no password":                         {estate.Status{Access: account.AccessToken, Token: works, Usage: read}, estate.StepDone},
 		"no password, and no read of a token": {estate.Status{Access: account.AccessToken, Token: works}, estate.StepMove},
-		"a client secret":                     {estate.Status{Access: account.AccessToken, Token: works, ClientID: "app"}, estate.StepDone},
+		"a client secret":                     {withSecret(estate.PasswordUsage{}), estate.StepSecretWorks},
+		"only an earlier secret was read":     {replaced, estate.StepSecretWorks},
+		"a client secret that was read":       {withSecret(secretRead), estate.StepDone},
+		"a client secret's token was read":    {withSecret(read), estate.StepDone},
+		"only the removed password was read":  {estate.Status{Access: account.AccessToken, Token: works, Usage: secretRead}, estate.StepMove},
 	} {
 		got := row.status.NextMigrationStep()
 		reached[got] = true

@@ -1,10 +1,13 @@
 package page
 
 import (
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/page/pagetest"
 )
 
@@ -97,4 +100,30 @@ func TestAdviceNamesBothWaysOffAPassword(t *testing.T) {
 
 	wantText(t, byClass(f.page(t, "/"), "steps")[0], "signer", "client secret")
 	wantText(t, byClass(f.page(t, "/integrations/m/gl"), "onward")[0], "signer", "client secret")
+}
+
+func TestUnreadClientSecretIsFinishedButNotDone(t *testing.T) {
+	unread := withSecret("unread", account.ReasonLoggedIn).With(fields{"usage": fields{
+		"password_readers": []fields{{"display_name": "payables-job", "time": pagetest.In(-time.Hour)}},
+	}})
+	read := withSecret("fetched", account.ReasonLoggedIn).With(fields{"usage": fields{"last_read_time": pagetest.In(-time.Hour)}})
+	f := fixtureOf(pagetest.Mount(t, "m", nil, unread, read))
+
+	wantAbsent(t, byClass(f.page(t, "/integrations/m/unread"), "onward")[0], stepLabel(estate.StepDone))
+	wantText(t, byClass(f.page(t, "/integrations/m/fetched"), "onward")[0], stepLabel(estate.StepDone))
+	for filter, want := range map[string]int{stepUnfinished: 0, stepPasswordNeeded: 0, string(estate.StepSecretWorks): 1, string(estate.StepDone): 1} {
+		if got := len(byClass(f.page(t, "/?step="+filter), "onward")); got != want {
+			t.Errorf("the filter %s shows %d tables of steps, want %d", filter, got, want)
+		}
+	}
+
+	move := indexViewOf(f.Snapshot()).Migration
+	if want := []progressSegment{{Tone: "ok", Width: 100}}; !slices.Equal(move.ProgressSegments, want) {
+		t.Errorf("the progress bar is %v, want %v", move.ProgressSegments, want)
+	}
+	if got := move.Figures[0].Count; got != "2" {
+		t.Errorf("%s integrations have a working token, want 2", got)
+	}
+	link := strings.TrimSuffix(move.Readers[0].FilteredListLink, "#integrations")
+	wantText(t, byClass(f.page(t, "/"+link), "onward")[0], stepLabel(estate.StepSecretWorks), "payables-job")
 }

@@ -72,7 +72,7 @@ func displayedMigrationSteps() []estate.MigrationStep {
 
 // impliesWorkingToken reports whether an integration reaches the step only after its token has worked.
 func impliesWorkingToken(step estate.MigrationStep) bool {
-	return slices.Contains([]estate.MigrationStep{estate.StepReaders, estate.StepMove, estate.StepWait, estate.StepRemove, estate.StepDone}, step)
+	return step.Finished() || slices.Contains([]estate.MigrationStep{estate.StepReaders, estate.StepMove, estate.StepWait, estate.StepRemove}, step)
 }
 
 // nextMigrationStep returns the next step of the move to tokens, or stepRepair if a problem must be repaired before that step. The end of

@@ -21,7 +21,6 @@ type statusDetails struct {
 }
 
 type credentialReadStats struct {
-	LastRead       *time.Time `json:"last_read_time"`
 	ReadCount24h   int        `json:"reads_24h"`
 	ReaderCount24h int        `json:"readers_24h"`
 	CountedSince   *time.Time `json:"since"`

@@ -253,9 +253,9 @@ func usageFacts(r statusWithMount, s statusDetails, now time.Time) factPanel {
 
 	switch {
 	case r.HasClientSecret():
-		facts = append(facts, secretReadFacts("Secret", s.Usage.LastRead, *s.Usage, now)...)
+		facts = append(facts, secretReadFacts("Secret", r.Usage.LastSecretRead, *s.Usage, now)...)
 	case r.Access != account.AccessToken:
-		facts = append(facts, secretReadFacts("Password", cmp.Or(s.Usage.LastRead, r.Usage.LastRead), *s.Usage, now)...)
+		facts = append(facts, secretReadFacts("Password", cmp.Or(r.Usage.LastSecretRead, r.Usage.LastRead), *s.Usage, now)...)
 	}
 	return newPanel("Use", facts...)
 }

@@ -133,7 +133,7 @@ func (q query) matchesMigrationStep(r statusWithMount) bool {
 	}
 
 	step := nextMigrationStep(r)
-	return string(step) == q.MigrationStep || (q.MigrationStep == stepUnfinished && step != estate.StepDone && r.Access != "")
+	return string(step) == q.MigrationStep || (q.MigrationStep == stepUnfinished && !step.Finished() && r.Access != "")
 }
 
 // needsAttention reports whether r's severity is critical or warning, or is unknown while no check is scheduled.

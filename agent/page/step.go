@@ -79,6 +79,8 @@ func stepLabel(s estate.MigrationStep) string {
 		return "Wait 35 days"
 	case estate.StepRemove:
 		return "Remove the password"
+	case estate.StepSecretWorks:
+		return "The secret works"
 	case estate.StepDone:
 		return "Done"
 	}
@@ -90,7 +92,7 @@ func stepTone(s estate.MigrationStep) tone {
 	switch s {
 	case stepRepair, estate.StepToken:
 		return toneWarning
-	case estate.StepDone:
+	case estate.StepSecretWorks, estate.StepDone:
 		return toneOK
 	case estate.StepEnable, estate.StepHolder, estate.StepSigner, estate.StepVerify, estate.StepReaders, estate.StepMove, estate.StepWait, estate.StepRemove:
 	}

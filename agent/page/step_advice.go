@@ -63,7 +63,13 @@ func instructionFor(r statusWithMount, step estate.MigrationStep, now time.Time)
 			"with its own copy may still need it."+waitEndText(r, now), command{}, retirement)
 	case estate.StepRemove:
 		return instruct(passwordRemovalAdvice(r), retireCommand(r), retirement)
+	case estate.StepSecretWorks:
+		return clientSecretInstruction(r, "The client secret works, and Vault stores no password. No read of the secret is known, so Vault "+
+			"cannot tell whether an application uses it. A connector with its own copy never reads it.")
 	case estate.StepDone:
+		if r.HasClientSecret() {
+			return clientSecretInstruction(r, "The client secret works, and Vault stores no password. A token or the secret was read.")
+		}
 		return noPasswordInstruction(r, now)
 	}
 
@@ -176,30 +182,34 @@ func retireCommand(r statusWithMount) command {
 	return command{Line: r.commandBuilder().Write("retire/"+r.Name, "invalidate=true")}
 }
 
-// noPasswordInstruction returns what is left to do in Oracle for an integration without a password.
+// unseenCopies is the sentence that warns against ending an old login too early.
+const unseenCopies = "Vault cannot see an application that still sends a copy. "
+
+// clientSecretInstruction returns the sentences of state, followed by what is left to do in Oracle for an integration with a client secret.
+func clientSecretInstruction(r statusWithMount, state string) migrationInstruction {
+	if len(r.FormerUsernames) == 0 || r.PasswordInvalidated {
+		return instruct(state, command{}, docsSection{"docs/client-secret.md", "Store a new secret"})
+	}
+	return instruct(state+" An earlier password or secret of "+strings.Join(r.FormerUsernames, " or ")+" may still work in Oracle. "+unseenCopies+
+		"When every connector has the new secret, end the old login in Oracle.", command{}, docsSection{"docs/runbook/repairs.md", "Former users"})
+}
+
+// noPasswordInstruction returns what is left to do in Oracle for an integration that has only a signer.
 func noPasswordInstruction(r statusWithMount, now time.Time) migrationInstruction {
-	const (
-		done   = "The token works, and Vault stores no password. "
-		copies = "Vault cannot see an application that still sends a copy. "
-	)
+	const done = "The token works, and Vault stores no password. "
 	retirement := tokenGuide("6. Retire the password")
 
 	switch {
-	case r.HasClientSecret() && len(r.FormerUsernames) > 0 && !r.PasswordInvalidated:
-		return instruct(done+"An earlier password or secret of "+strings.Join(r.FormerUsernames, " or ")+" may still work in Oracle. "+copies+
-			"When every connector has the new secret, end the old login in Oracle.", command{}, docsSection{"docs/runbook/repairs.md", "Former users"})
-	case r.HasClientSecret():
-		return instruct(done+"The integration has a client secret.", command{}, docsSection{"docs/client-secret.md", "Store a new secret"})
 	case r.PasswordInvalidated:
 		return instruct(done+"The old password no longer works in Oracle.", command{}, retirement)
 	case r.Directory != "" && !r.TokenMoveProved:
-		return instruct(done+"An old password may still work in Oracle. "+copies+"So wait before you invalidate it."+
+		return instruct(done+"An old password may still work in Oracle. "+unseenCopies+"So wait before you invalidate it."+
 			invalidationWaitText(r, now), command{}, retirement)
 	case r.Directory != "":
-		return instruct(done+"An old password may still work in Oracle. "+copies+"When none does, replace it with one that nobody knows:",
+		return instruct(done+"An old password may still work in Oracle. "+unseenCopies+"When none does, replace it with one that nobody knows:",
 			retireCommand(r), retirement)
 	}
-	return instruct(done+"An old password works in Oracle until it expires or you reset it in Fusion. "+strings.TrimSpace(copies), command{}, retirement)
+	return instruct(done+"An old password works in Oracle until it expires or you reset it in Fusion. "+strings.TrimSpace(unseenCopies), command{}, retirement)
 }
 
 // invalidationWaitText returns the sentence that says from when the engine invalidates a removed password.

@@ -54,7 +54,7 @@ type readerPasswordCountLine struct {
 type readerID struct {
 	name, entity string
 	// migrationStepFilter is the value of the step filter that lists the integrations whose passwords the client has read: stepUnfinished, or
-	// estate.StepDone if those passwords have been removed.
+	// a finished step if those passwords have been removed.
 	migrationStepFilter string
 }
 
@@ -72,6 +72,7 @@ func migrationOf(all []statusWithMount, q query, now time.Time) *migration {
 	passwords := 0
 	needed := 0
 	withToken := 0
+	finished := 0
 	for _, r := range all {
 		if r.Access == "" || !r.mount.Up { // without Access, storage cannot read the integration's own entry
 			continue
@@ -87,7 +88,8 @@ func migrationOf(all []statusWithMount, q query, now time.Time) *migration {
 		}
 
 		filter := stepUnfinished
-		if step == estate.StepDone {
+		if step.Finished() {
+			finished++
 			filter = string(step)
 		}
 		for _, each := range r.Usage.RecentReaders(now) {
@@ -107,14 +109,13 @@ func migrationOf(all []statusWithMount, q query, now time.Time) *migration {
 		return nil
 	}
 
-	done := counts[estate.StepDone]
 	m := migration{
 		Figures: []countOfTotal{
 			{Count: formatInt(withToken), Total: formatInt(total), Label: "integrations have a working token"},
 			{Count: formatInt(needed), Total: formatInt(passwords), Label: "passwords are still needed"},
 			{Count: formatInt(total - passwords), Total: formatInt(total), Label: "integrations have no password any more"},
 		},
-		ProgressSegments: progressSegmentsOf(total, done, withToken-done),
+		ProgressSegments: progressSegmentsOf(total, finished, withToken-finished),
 	}
 
 	m.Steps = stepLines(counts, q)
@@ -157,7 +158,9 @@ func stepLines(counts map[estate.MigrationStep]int, q query) []migrationStepLine
 		estate.StepMove:    "The token works, but no application has read one in the last 35 days.",
 		estate.StepWait:    "The token works, but tokens have been read for less than 35 days.",
 		estate.StepRemove:  "Applications have read only tokens for 35 days.",
-		estate.StepDone:    "The token works, and Vault stores no password.",
+
+		estate.StepSecretWorks: "The client secret works, and no password is needed. No read of the secret is known.",
+		estate.StepDone:        "A token or the client secret was read, and Vault stores no password.",
 	}
 
 	var lines []migrationStepLine
