@@ -42,28 +42,64 @@ type Certificate struct {
 	NotAfter *time.Time       `json:"not_after"`
 }
 
-// EligibleSigners returns the signers that the engine would accept for an integration: those that allow its name, its pod and all its users.
+// EligibleSigners returns the signers that the engine would accept for an integration: those that allow its name, its pod and all its users,
+// and whose tokens for those users would not also be those of another integration.
 func (m Mount) EligibleSigners(status *Status) (signers []Signer) {
 	for _, s := range m.Signers {
-		settings := account.Signer{
-			AllowedUsernames:    s.AllowedUsernames,
-			AllowedServerHosts:  s.AllowedServerHosts,
-			AllowedIntegrations: s.AllowedIntegrations,
-		}
-		excluded := func(a Status) bool {
-			return settings.CheckIntegrationAllowed(status.Name, a.Username, status.ServerURL) != nil
-		}
-		if slices.ContainsFunc(status.Accounts(), excluded) {
+		if !s.allows(status) {
 			continue
 		}
 
 		// If one pod already uses the signer, another may do so only if allowed_server_hosts lists its exact host.
+		settings := s.allowlists()
 		settings.FirstAcceptingPodURL = m.podOfSigner(s.Name, status.ServerURL)
-		if settings.CheckAddressAllowed(status.ServerURL) == nil {
+		if settings.CheckAddressAllowed(status.ServerURL) == nil && !m.signerUserTaken(s.Name, settings.FirstAcceptingPodURL, status) {
 			signers = append(signers, s)
 		}
 	}
 	return signers
+}
+
+func (s Signer) allowlists() account.Signer {
+	return account.Signer{
+		AllowedUsernames:    s.AllowedUsernames,
+		AllowedServerHosts:  s.AllowedServerHosts,
+		AllowedIntegrations: s.AllowedIntegrations,
+	}
+}
+
+// allows reports whether the signer's allowlists cover the name, the pod and all users of an integration.
+func (s Signer) allows(status *Status) bool {
+	return !slices.ContainsFunc(status.Accounts(), func(a Status) bool {
+		return s.allowlists().CheckIntegrationAllowed(status.Name, a.Username, status.ServerURL) != nil
+	})
+}
+
+// signerUserTaken reports whether another integration has one of the integration's user names, with the same signer or on that signer's pod.
+func (m Mount) signerUserTaken(signer, signerPodURL string, status *Status) bool {
+	return slices.ContainsFunc(status.Accounts(), func(a Status) bool {
+		return slices.ContainsFunc(m.namesakes(status, a.Username), func(other *Status) bool {
+			return other.SignerName() == signer || other.ServerURL == signerPodURL
+		})
+	})
+}
+
+// SignerFails reports whether the engine knows that a request for a token would fail. A directory of the same identity domain notices an
+// outage sooner than a signer that nobody uses.
+func (m Mount) SignerFails(s Signer) bool {
+	faults := []account.SignerReason{account.SignerReasonCertificateExpired, account.SignerReasonRefused, account.SignerReasonUnreachable}
+	return slices.Contains(faults, s.Reason) || slices.ContainsFunc(m.Directories, func(d Directory) bool {
+		return d.URL == s.URL && d.State == account.DirectoryUnreachable
+	})
+}
+
+// OnlyFailingSignersAllow reports whether enabled signers allow an integration, and all of them fail. Unlike EligibleSigners, it does not
+// look at the other integrations, so it is cheap enough to call for each one.
+func (m Mount) OnlyFailingSignersAllow(status *Status) bool {
+	someAllows := func(failing bool) bool {
+		return slices.ContainsFunc(m.Signers, func(s Signer) bool { return !s.Disabled && m.SignerFails(s) == failing && s.allows(status) })
+	}
+	return someAllows(true) && !someAllows(false)
 }
 
 // podOfSigner returns the URL of a pod whose integrations use the signer, or "" if there is none. It returns preferred if that is such a

@@ -56,7 +56,7 @@ func affectsOnlyPassword(reason account.Reason) bool {
 // critical. An example is a refused login without a known cause: the user may be locked, and the token's last check may have passed only
 // because the token was issued before the lock.
 func problemMayAffectTokens(r statusWithMount) bool {
-	return r.Token != nil && r.Token.Severity != account.SeverityCritical && needsAttention(r) && !r.State.LoginWorks() && !affectsOnlyPassword(r.Reason)
+	return r.Token != nil && r.Token.Severity != account.SeverityCritical && stopsTokens(r)
 }
 
 // stepRepair replaces a step of the move to tokens while the integration has a problem that must be repaired first.
@@ -75,21 +75,15 @@ func impliesWorkingToken(step estate.MigrationStep) bool {
 	return step.Finished() || slices.Contains([]estate.MigrationStep{estate.StepReaders, estate.StepMove, estate.StepWait, estate.StepRemove}, step)
 }
 
-// nextMigrationStep returns the next step of the move to tokens, or stepRepair if a problem must be repaired before that step. The end of
-// password logins is no such problem, because moving to tokens is its repair. The step is unknown while the mount or an entry
-// cannot be read, because it depends on whether the token works and on who has read the password since.
+// nextMigrationStep returns the next step of the move to tokens, or stepRepair if a problem must be repaired before that step. The step is
+// unknown while the mount or an entry cannot be read, because it depends on whether the token works and on who has read the password since.
 func nextMigrationStep(r statusWithMount) estate.MigrationStep {
 	if !r.mount.Up || r.Unreadable() {
 		return stepUnknown
 	}
 
 	step := r.NextMigrationStep()
-	failing := r.Critical() || (needsAttention(r) && !r.State.LoginWorks())
-	switch {
-	case !failing, r.Reason == account.ReasonPasswordLoginsEnded, r.PasswordLoginsMaybeEnded:
-	case impliesWorkingToken(step):
-		return stepRepair
-	case step == estate.StepSigner && !r.State.LoginWorks() && !affectsOnlyPassword(r.Reason): // the write of a signer would test a token, and fail
+	if obstacleToStep(r, step) != noObstacle {
 		return stepRepair
 	}
 	return step

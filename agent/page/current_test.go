@@ -35,7 +35,7 @@ func TestExpiryDateIsShownOnlyWhileItApplies(t *testing.T) {
 		account.ReasonExpired: false, account.ReasonMustChange: false, account.ReasonSetElsewhere: false, account.ReasonWrongPassword: false,
 		account.ReasonPasswordLoginsEnded: false, account.ReasonUnresolved: false,
 	} {
-		f := fixtureOf(pagetest.Mount(t, "m", nil, readyToRetire().With(pagetest.Because(reason))))
+		f := fixtureOf(pagetest.Mount(t, "m", directoryD(), readyToRetire().With(pagetest.Because(reason))))
 		for _, target := range []string{"/", "/integrations/m/gl"} {
 			if shown := strings.Contains(text(f.page(t, target)), "77 days"); shown != applies {
 				t.Errorf("%s, %s: the date is shown: %t", reason, target, shown)
@@ -59,7 +59,7 @@ func TestLockDoesNotHideExpiry(t *testing.T) {
 }
 
 func TestEarlierSuccessIsNotShownAsCurrent(t *testing.T) {
-	good := fixtureOf(pagetest.Mount(t, "m", nil, readyToRetire())).page(t, "/integrations/m/gl")
+	good := fixtureOf(pagetest.Mount(t, "m", directoryD(), readyToRetire())).page(t, "/integrations/m/gl")
 	wantText(t, good, "only tokens for 35 days", "State OK", "HTTP 200", "before lockout")
 	if got := highlighted(good); !slices.Equal(got, []string{"vault write m/retire/gl invalidate=true"}) {
 		t.Fatalf("without a problem, the page highlights %q", got)
@@ -67,7 +67,7 @@ func TestEarlierSuccessIsNotShownAsCurrent(t *testing.T) {
 
 	for _, reason := range []account.Reason{account.ReasonLocked, account.ReasonInactive, account.ReasonLoginRefused, account.ReasonTimeout} {
 		t.Run(string(reason), func(t *testing.T) {
-			f := fixtureOf(pagetest.Mount(t, "m", nil, readyToRetire().With(pagetest.Because(reason))))
+			f := fixtureOf(pagetest.Mount(t, "m", directoryD(), readyToRetire().With(pagetest.Because(reason))))
 			page := f.page(t, "/integrations/m/gl")
 			wantAbsent(t, page, "only tokens for 35 days", "State OK", "HTTP 200", "retire/", "Failed in a row 0")
 			wantAbsent(t, f.page(t, "/?step=open"), "The token works", "retire/")
@@ -116,7 +116,7 @@ func TestLockOfPasswordAndTokenHasOneCommand(t *testing.T) {
 
 func TestTokenCountsAsWorkingDespiteExpiryButNotDespiteLock(t *testing.T) {
 	for reason, want := range map[account.Reason]string{account.ReasonExpired: "1", account.ReasonLocked: "0"} {
-		v := indexViewOf(snapshotOf(pagetest.Mount(t, "m", nil, readyToRetire().With(pagetest.Because(reason)))))
+		v := indexViewOf(snapshotOf(pagetest.Mount(t, "m", directoryD(), readyToRetire().With(pagetest.Because(reason)))))
 		if got := v.Migration.Figures[0].Count; got != want {
 			t.Errorf("%s: %s tokens work, want %s", reason, got, want)
 		}

@@ -139,7 +139,7 @@ func TestInvalidationIsAdvisedFromTheProvedMoveUntilDone(t *testing.T) {
 		gl := pagetest.OK("gl").With(pagetest.Signed("token")).
 			With(fields{"directory": "d", "token_move_proved": tc.proved, "password_invalidated": tc.invalidated})
 
-		page := fixtureOf(pagetest.Mount(t, "m", nil, gl)).page(t, "/integrations/m/gl")
+		page := fixtureOf(pagetest.Mount(t, "m", directoryD(), gl)).page(t, "/integrations/m/gl")
 
 		if advised := strings.Contains(text(page), "retire/gl"); advised != tc.want {
 			t.Errorf("%+v: the invalidation is advised: %t", tc, advised)

@@ -1,7 +1,6 @@
 package page
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -39,8 +38,8 @@ func instructionFor(r statusWithMount, step estate.MigrationStep, now time.Time)
 
 	switch step {
 	case stepRepair:
-		return instruct("The move to tokens can continue when the integration's problem is repaired.", command{},
-			docsSection{"docs/runbook/README.md", "Symptoms and alerts"})
+		return instruct(obstacleText(obstacleToStep(r, r.NextMigrationStep()))+" The move to tokens can continue when that is repaired.",
+			command{}, docsSection{"docs/runbook/README.md", "Symptoms and alerts"})
 	case estate.StepEnable:
 		return instruct("The move to tokens can continue when the integration is enabled again.", command{},
 			docsSection{"docs/runbook/logins.md", "The user is inactive, or the integration is disabled"})
@@ -49,10 +48,8 @@ func instructionFor(r statusWithMount, step estate.MigrationStep, now time.Time)
 			docsSection{"docs/watched-users.md", "The deadline for tokens"})
 	case estate.StepSigner:
 		return signerMigrationInstruction(r)
-	case estate.StepToken:
+	case estate.StepToken, estate.StepVerify:
 		return instruct(r.Token.Message, command{Line: r.Token.RepairCommand}, tokenRepairs)
-	case estate.StepVerify:
-		return instruct(r.Token.Message, command{Line: cmp.Or(r.Token.RepairCommand, r.commandBuilder().Write("check/"+r.Name))}, tokenRepairs)
 	case estate.StepReaders:
 		return instruct("The token works, but the password was read in the last 35 days. "+moveApplicationAdvice(r)+waitEndText(r, now),
 			command{}, applications)
@@ -62,7 +59,7 @@ func instructionFor(r statusWithMount, step estate.MigrationStep, now time.Time)
 		return instruct("Tokens have been read for less than 35 days. No read of the password is known, but a monthly job or an application "+
 			"with its own copy may still need it."+waitEndText(r, now), command{}, retirement)
 	case estate.StepRemove:
-		return instruct(passwordRemovalAdvice(r), retireCommand(r), retirement)
+		return passwordRemovalInstruction(r)
 	case estate.StepSecretWorks:
 		return clientSecretInstruction(r, "The client secret works, and Vault stores no password. No read of the secret is known, so Vault "+
 			"cannot tell whether an application uses it. A connector with its own copy never reads it.")
@@ -75,6 +72,33 @@ func instructionFor(r statusWithMount, step estate.MigrationStep, now time.Time)
 
 	return instruct("The next step is not known while the mount or the integration cannot be read.", command{},
 		docsSection{"docs/runbook/README.md", "Symptoms and alerts"})
+}
+
+// obstacleText returns the sentence that names an obstacle.
+func obstacleText(o obstacle) string {
+	switch o {
+	case obstacleStandby:
+		return "The standby account has a problem, and both users of a pair need a working token."
+	case obstacleModule:
+		return "The user may not read a selected module, so the engine's test of a token would fail."
+	case obstacleFailedLogins:
+		return "The engine tests no token, because one more failed login could lock the account."
+	case obstacleNoResponse:
+		return "The last check got no usable response from the pod, so the engine cannot test a token."
+	case obstacleSigner:
+		return "The signer for this user gets no tokens from its identity domain."
+	case obstacleDirectoryExcludes:
+		return "The integration's directory is missing or does not allow its user, so the engine refuses to change the integration."
+	case obstacleDirectoryFails:
+		return "The directory cannot set a password until its problem is repaired."
+	case obstacleDirectoryMayNotSet:
+		return "The engine does not let the directory set this password, because the directory does not serve this user or pod, or " +
+			"another entry has the same user."
+	case obstacleOtherUsers:
+		return "The integration has a former user or a standby account whose password the engine may be unable to reset."
+	case obstacleOwnProblem, noObstacle:
+	}
+	return "The integration has a problem."
 }
 
 // moveApplicationAdvice says how an application changes to tokens. It has no command, because the engine would take the read by a person
@@ -117,17 +141,21 @@ func signerMigrationInstruction(r statusWithMount) migrationInstruction {
 	}
 
 	signers := r.mount.EligibleSigners(r.Status)
-	usable := slices.IndexFunc(signers, func(s estate.Signer) bool { return !s.Disabled })
+	enabled := slices.DeleteFunc(slices.Clone(signers), func(s estate.Signer) bool { return s.Disabled })
+	usable := slices.DeleteFunc(slices.Clone(enabled), r.mount.SignerFails)
 	switch {
 	case len(signers) == 0:
 		return instruct(needs+"So far, no signer can get tokens for "+users+". An administrator can add it to the signer of its pod, "+
 			"or create one if the pod has none.", command{}, tokenGuide("Add a user later"))
-	case usable < 0:
+	case len(enabled) == 0:
 		return instruct(needs+"Every signer that allows "+users+" is disabled. An administrator can enable one.", command{},
 			docsSection{"docs/runbook/incidents.md", "Stop an integration or signer"})
+	case len(usable) == 0:
+		return instruct(needs+obstacleText(obstacleSigner), command{}, docsSection{"docs/runbook/tokens.md", "The identity domain refuses a signer"})
 	}
 
-	signer := signers[usable]
+	// Prefer a signer that the identity domain trusts already.
+	signer := usable[max(0, slices.IndexFunc(usable, func(s estate.Signer) bool { return s.State == account.SignerOK }))]
 	text := needs + "The signer " + signer.Name + " can get tokens for " + users
 	if signer.State == account.SignerUnproven {
 		return instruct(text+", but the identity domain does not trust it yet. Import its certificate:",
@@ -143,8 +171,16 @@ func signerMigrationInstruction(r statusWithMount) migrationInstruction {
 	return instruct(text+"assign the signer:", command{Line: r.commandBuilder().Patch("integrations/"+r.Name, "signer="+shell.Quote(signer.Name))}, assignment)
 }
 
+// rotationFirst replaces a command that removes the password, while a rotation keeps that password.
+const rotationFirst = "A rotation is under way. This page shows the command that removes the password when the rotation has finished."
+
 // secretMigrationInstruction returns how an integration moves from its password to a client secret.
 func secretMigrationInstruction(r statusWithMount) migrationInstruction {
+	guide := docsSection{"docs/client-secret.md", "Move between a password, a secret and a signer"}
+	if rotationKeepsPassword(r) {
+		return instruct(rotationFirst, command{}, guide)
+	}
+
 	fields := []string{"password=null", "replace_user=true"}
 	if r.Standby != nil {
 		fields = append(fields, "standby_username=null")
@@ -158,28 +194,33 @@ func secretMigrationInstruction(r statusWithMount) migrationInstruction {
 		"If you stored them as another integration, delete this one when nothing uses its user, with force=true if it was rotated. "+
 		"Otherwise replace the password, which its readers then lose. Set the guide's variables, and run this dry run, which names the readers. "+
 		"When none needs the password, repeat it without dry_run:",
-		command{Line: r.commandBuilder().Patch("integrations/"+r.Name, fields...), IsSecondary: true},
-		docsSection{"docs/client-secret.md", "Move between a password, a secret and a signer"})
+		command{Line: r.commandBuilder().Patch("integrations/"+r.Name, fields...), IsSecondary: true}, guide)
 }
 
-// passwordRemovalAdvice returns the advice for a password that is no longer read.
-func passwordRemovalAdvice(r statusWithMount) string {
-	text := "Applications have read only tokens for 35 days. " +
-		"Unless an application keeps a copy, or a quarterly or yearly job needs it, remove it"
+// passwordRemovalInstruction returns how to retire a password that is no longer read.
+func passwordRemovalInstruction(r statusWithMount) migrationInstruction {
+	const proved = "Applications have read only tokens for 35 days. "
+	guide := tokenGuide("6. Retire the password")
+	if rotationKeepsPassword(r) {
+		return instruct(proved+rotationFirst, command{}, guide)
+	}
+
+	text := proved + "Unless an application keeps a copy, or a quarterly or yearly job needs it, remove it"
 	if r.Standby != nil {
 		text = "Removing the passwords ends the pair, and keeps the user " + r.Username + ". " + text
 	}
 	if r.Directory == "" {
-		return text + ", and reset it in Fusion so that old copies stop working:"
+		return instruct(text+", and reset it in Fusion so that old copies stop working:", retireCommand(r), guide)
 	}
-	return text + ". The directory sets a password that nobody knows, so old copies stop working:"
+	if o := obstacleToInvalidation(r); o != noObstacle {
+		return instruct(text+". "+obstacleText(o)+" So this command removes the password only from Vault, and old copies keep working:",
+			retireCommand(r), guide)
+	}
+	return instruct(text+". The directory sets a password that nobody knows, so old copies stop working:", retireCommand(r, "invalidate=true"), guide)
 }
 
-func retireCommand(r statusWithMount) command {
-	if r.Directory == "" {
-		return command{Line: r.commandBuilder().Write("retire/" + r.Name)}
-	}
-	return command{Line: r.commandBuilder().Write("retire/"+r.Name, "invalidate=true")}
+func retireCommand(r statusWithMount, fields ...string) command {
+	return command{Line: r.commandBuilder().Write("retire/"+r.Name, fields...)}
 }
 
 // unseenCopies is the sentence that warns against ending an old login too early.
@@ -202,14 +243,22 @@ func noPasswordInstruction(r statusWithMount, now time.Time) migrationInstructio
 	switch {
 	case r.PasswordInvalidated:
 		return instruct(done+"The old password no longer works in Oracle.", command{}, retirement)
-	case r.Directory != "" && !r.TokenMoveProved:
-		return instruct(done+"An old password may still work in Oracle. "+unseenCopies+"So wait before you invalidate it."+
-			invalidationWaitText(r, now), command{}, retirement)
-	case r.Directory != "":
-		return instruct(done+"An old password may still work in Oracle. "+unseenCopies+"When none does, replace it with one that nobody knows:",
-			retireCommand(r), retirement)
+	case r.Directory == "":
+		return instruct(done+"An old password works in Oracle until it expires or you reset it in Fusion. "+strings.TrimSpace(unseenCopies),
+			command{}, retirement)
 	}
-	return instruct(done+"An old password works in Oracle until it expires or you reset it in Fusion. "+strings.TrimSpace(unseenCopies), command{}, retirement)
+
+	const mayWork = done + "An old password may still work in Oracle. " + unseenCopies
+	switch o := obstacleToInvalidation(r); {
+	case o != noObstacle && o != obstacleOtherUsers:
+		return instruct(mayWork+obstacleText(o)+" When no application sends a copy, you can reset the password in Fusion.", command{}, retirement)
+	case !r.TokenMoveProved:
+		return instruct(mayWork+"So wait before you invalidate it."+invalidationWaitText(r, now), command{}, retirement)
+	case o == obstacleOtherUsers:
+		return instruct(mayWork+"This dry run shows which users the engine can reset, and what to do about the others. When no application "+
+			"sends a copy, repeat it without dry_run:", retireCommand(r, "invalidate=true", "dry_run=true"), retirement)
+	}
+	return instruct(mayWork+"When none does, replace it with one that nobody knows:", retireCommand(r, "invalidate=true"), retirement)
 }
 
 // invalidationWaitText returns the sentence that says from when the engine invalidates a removed password.

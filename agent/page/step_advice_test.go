@@ -18,9 +18,12 @@ import (
 // nextStep returns the section about the next step on the page of gl, in a mount with these signers and integrations.
 func nextStep(t *testing.T, signers []fields, integrations ...fields) *html.Node {
 	t.Helper()
-	mount := pagetest.MountWith(t, "m", fields{"signers": signers}, integrations...)
+	mount := pagetest.MountWith(t, "m", fields{"signers": signers, "directories": directoryD()}, integrations...)
 	return byClass(fixtureOf(mount).page(t, "/integrations/m/gl"), "onward")[0]
 }
+
+// directoryD returns the directories of a mount whose integrations name the directory d.
+func directoryD() []fields { return []fields{pagetest.Directory("d")} }
 
 func withPassword(name string) fields { return pagetest.OK(name).With(fields{"access": "password"}) }
 
@@ -105,12 +108,14 @@ func TestEveryStepNamesASectionOfTheManual(t *testing.T) {
 	unproven.State = "unproven"
 	disabled := signer
 	disabled.Disabled = true
+	refused := signer
+	refused.Reason = account.SignerReasonRefused
 
 	var all []migrationInstruction
 	for _, status := range []estate.Status{{}, {ClientID: "c"}, {ClientID: "c", FormerUsernames: []string{"u"}}} {
 		status.Token = token
 		status.ServerURL = "https://pod.example"
-		for _, signers := range [][]estate.Signer{nil, {signer}, {unproven}, {disabled}} {
+		for _, signers := range [][]estate.Signer{nil, {signer}, {unproven}, {disabled}, {refused}} {
 			r := statusWithMount{&status, &estate.Mount{Path: "m", Signers: signers}}
 			all = append(all, secretMigrationInstruction(r))
 			for _, step := range displayedMigrationSteps() {

@@ -81,9 +81,7 @@ func migrationOf(all []statusWithMount, q query, now time.Time) *migration {
 		total++
 		step := nextMigrationStep(r)
 		counts[step]++
-		// A problem that affects only the password leads to stepRepair only after the token has worked, so that still counts as working.
-		onlyPasswordNeedsRepair := step == stepRepair && affectsOnlyPassword(r.Reason)
-		if impliesWorkingToken(step) || onlyPasswordNeedsRepair {
+		if hasWorkingToken(r) {
 			withToken++
 		}
 
@@ -125,6 +123,14 @@ func migrationOf(all []statusWithMount, q query, now time.Time) *migration {
 	m.Folded = lines[shown:]
 	m.OmittedReaderCount = len(readers) - len(lines)
 	return &m
+}
+
+// hasWorkingToken reports whether an integration's token has worked, and nothing that must be repaired first concerns that token.
+func hasWorkingToken(r statusWithMount) bool {
+	step := r.NextMigrationStep()
+	o := obstacleToStep(r, step)
+	onlyPasswordFails := o == obstacleOwnProblem && affectsOnlyPassword(r.Reason)
+	return !r.Unreadable() && impliesWorkingToken(step) && (onlyPasswordFails || (o != obstacleOwnProblem && o != obstacleSigner))
 }
 
 // progressSegmentsOf divides the progress bar into three groups of integrations: fully migrated, with both password and token, and the rest.

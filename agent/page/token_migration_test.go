@@ -182,3 +182,17 @@ func TestEveryTokenReasonHasVerdictText(t *testing.T) {
 		}
 	}
 }
+
+func TestRepairBeforeASignerCountsAsNoWorkingToken(t *testing.T) {
+	refused := pagetest.Signer("fin").With(fields{"state": "refused"})
+	expired := withPassword("gl").With(pagetest.Because(account.ReasonExpired))
+
+	move := indexViewOf(snapshotOf(pagetest.MountWith(t, "m", fields{"signers": []fields{refused}}, expired))).Migration
+
+	if got, want := move.Steps[0].Label, stepLabel(stepRepair); got != want {
+		t.Errorf("the step is %q, want %q", got, want)
+	}
+	if got := move.Figures[0].Count; got != "0" {
+		t.Errorf("%s integrations have a working token, want 0", got)
+	}
+}

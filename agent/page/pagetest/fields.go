@@ -137,6 +137,7 @@ func Directory(name string) Fields {
 	return Fields{
 		"name": name, "type": "identity_domain", "url": "https://idcs-1f2e.identity.oraclecloud.com", "state": "ok", "message": "",
 		"rotation_phase": "idle", "last_success_time": In(-4 * time.Minute),
+		"allowed_usernames": []string{"svc_*"}, "allowed_server_hosts": []string{"fa-eqxz-prod.fa.ocs.oraclecloud.com"},
 	}
 }
 
