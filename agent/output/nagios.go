@@ -10,6 +10,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
 // The output follows the Monitoring Plugins Development Guidelines, sections 2.1, 2.5 and 2.6: a line with a summary and
@@ -66,7 +67,7 @@ func (v StatusView) writeNagios(w io.Writer, more []string) error {
 	}
 
 	first := fmt.Sprintf("%s - %s | %s\n", nagiosStatusPrefix(v.ExitCode()), clipBytes(nagiosText(v.nagiosSummaryText()), headlineBytes), v.perfData())
-	_, err := io.WriteString(w, first+nagiosLongText(details, outputBytes-len(first)))
+	_, err := io.WriteString(w, first+nagiosLongText(details, outputBytes-len(first), v.Mounts))
 	return err
 }
 
@@ -87,17 +88,22 @@ func nagiosLine(l explanationLine, mount string, name ...string) string {
 }
 
 // nagiosLongText joins as many lines as fit into the given number of bytes. If some do not fit, the text ends with "and N more".
-func nagiosLongText(lines []string, room int) string {
-	const rest = "and %d more: run oracle-financials-agent status to see all\n"
+func nagiosLongText(lines []string, room int, mounts []string) string {
+	command := "oracle-financials-agent status"
+	for _, mount := range mounts {
+		command += " --mount " + shell.Quote(mount)
+	}
+	rest := func(count int) string { return fmt.Sprintf("and %d more: run %s to see all\n", count, command) }
+
 	var text strings.Builder
 	for i, line := range lines {
 		line = clipBytes(nagiosText(line), lineBytes) + "\n"
 		after := 0 // bytes reserved for the "and N more" line
 		if i < len(lines)-1 {
-			after = len(fmt.Sprintf(rest, len(lines)))
+			after = len(rest(len(lines)))
 		}
 		if text.Len()+len(line)+after > room {
-			fmt.Fprintf(&text, rest, len(lines)-i)
+			text.WriteString(rest(len(lines) - i))
 			break
 		}
 		text.WriteString(line)

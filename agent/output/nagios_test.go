@@ -171,6 +171,23 @@ func TestNagiosOutputFitsIn8KB(t *testing.T) {
 	}
 }
 
+func TestNagiosOffersTheRestWithItsMounts(t *testing.T) {
+	t.Parallel()
+	view := output.StatusView{Mounts: []string{estate.DefaultMount, "erp-test"}}
+	for i := range 200 {
+		view.Faults = append(view.Faults, output.FailedRequest{Mount: "erp-test", IntegrationName: fmt.Sprint("gl-", i), Message: strings.Repeat("x", 80)})
+	}
+
+	var text strings.Builder
+	if err := view.Write(&text, output.Nagios, output.Style{}); err != nil {
+		t.Fatal(err)
+	}
+
+	if want := "status --mount oracle-financials --mount erp-test "; !strings.Contains(text.String(), want) {
+		t.Errorf("want %q in:\n%s", want, text.String())
+	}
+}
+
 func TestNagiosLongText(t *testing.T) {
 	t.Parallel()
 	e := sampleEstate(t)

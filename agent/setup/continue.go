@@ -60,9 +60,7 @@ func (r *run) howToContinue() error {
 		return nil
 	}
 
-	if mountSuffix(r.Mount) != "" {
-		add("--mount", r.Mount)
-	}
+	add("--mount", r.Mount) // even the default, because the shell may have another in MOUNT
 	if r.ConfigFile != r.defaultConfigFile() {
 		add("--config", r.ConfigFile)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/hashicorp/vault/api"
 
+	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/output"
 	"vault-plugin-secrets-oracle-financials/agent/vaultauth"
 	"vault-plugin-secrets-oracle-financials/client"
@@ -54,7 +55,7 @@ func (l *sessionReader) ReadWithDataWithContext(ctx context.Context, path string
 	}
 
 	if err != nil {
-		return nil, vaultError{describeVaultError(err), err}
+		return nil, vaultError{describeVaultError(err, path), err}
 	}
 	return answer, nil
 }
@@ -74,7 +75,8 @@ func isDenial(answer *api.ResponseError) bool {
 	return answer.StatusCode == http.StatusForbidden && !strings.Contains(vaultauth.ErrorResponseText(answer), "disabled=false")
 }
 
-func describeVaultError(err error) string {
+// describeVaultError describes the failed read of path, which has the form MOUNT/KIND/NAME.
+func describeVaultError(err error, path string) string {
 	if unavailable := vaultauth.AsOutage(err); unavailable != nil {
 		return unavailable.Text
 	}
@@ -86,7 +88,9 @@ func describeVaultError(err error) string {
 	case vaultauth.MayBeAuditFailure(err):
 		return "Vault returned 500: " + vaultauth.AuditAdvice
 	case isDenial(answer):
-		return "Vault denied the request: give the token the policy that `oracle-financials-agent policy proxy NAME` prints"
+		folder, name := estate.SplitName(path)
+		mount, _ := estate.SplitName(folder)
+		return "Vault denied the request: give the token the policy that `" + estate.AgentCommandLine("policy", mount, "proxy", name) + "` prints"
 	}
 
 	return "Vault returned " + strings.TrimSpace(strconv.Itoa(answer.StatusCode)+" "+vaultauth.ErrorResponseText(answer))

@@ -963,7 +963,7 @@ groups:
             status page lists the integrations and the clients that read their passwords. Give each a signer, or a client secret
             for a connector that cannot read Vault.{{ if printf "oracle_financials_credential_watched{mount=%q}" $labels.mount | query }}
             That does not apply to a watched user: whoever holds its password must move to OAuth tokens.{{ end }}
-            Start with: oracle-financials-agent status
+            Start with: oracle-financials-agent status --mount {{ $labels.mount }}
           runbook_url: https://example.com/oracle-financials/runbook/tokens.md#programs-still-read-passwords-near-the-deadline
 
       - alert: OracleFinancialsPasswordLoginsEnded
@@ -1027,7 +1027,7 @@ groups:
           description: >-
             The agent shows the last known state of {{ $labels.mount }} until it can read the mount again. If Vault is down or
             sealed, no checks run. The agent's log shows the reason.
-            Start with: oracle-financials-agent status
+            Start with: oracle-financials-agent status --mount {{ $labels.mount }}
           runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-agent-cannot-read-a-mount
 
       # Fires for a day after a mount has lost its last integration. A new mount that never had one causes no alert.

@@ -1320,7 +1320,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials: the agent cannot read the mount"
-              description: "The agent shows the last known state of oracle-financials until it can read the mount again. If Vault is down or sealed, no checks run. The agent's log shows the reason. Start with: oracle-financials-agent status"
+              description: "The agent shows the last known state of oracle-financials until it can read the mount again. If Vault is down or sealed, no checks run. The agent's log shows the reason. Start with: oracle-financials-agent status --mount oracle-financials"
               runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-agent-cannot-read-a-mount
       - eval_time: 26m
         alertname: OracleFinancialsSourceDown

@@ -288,7 +288,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials: 2 password(s) are still needed, but the deadline for tokens is near"
-              description: "The reported deadline for tokens is less than 60 days away, or has passed, but applications still read 2 password(s) of oracle-financials, or may keep copies of them. Oracle may reject them after that day. The agent's status page lists the integrations and the clients that read their passwords. Give each a signer, or a client secret for a connector that cannot read Vault. Start with: oracle-financials-agent status"
+              description: "The reported deadline for tokens is less than 60 days away, or has passed, but applications still read 2 password(s) of oracle-financials, or may keep copies of them. Oracle may reject them after that day. The agent's status page lists the integrations and the clients that read their passwords. Give each a signer, or a client secret for a connector that cannot read Vault. Start with: oracle-financials-agent status --mount oracle-financials"
               runbook_url: https://example.com/oracle-financials/runbook/tokens.md#programs-still-read-passwords-near-the-deadline
     promql_expr_test:
       - expr: 'count by (alertname, name, signer) (ALERTS{alertstate="firing",alertname!="OracleFinancialsWatchdog"})'

@@ -137,5 +137,5 @@ tests:
                 fin, or may keep copies of them. Oracle may reject them after that day. The agent's status page lists the integrations
                 and the clients that read their passwords. Give each a signer, or a client secret for a connector that cannot read Vault.
                 That does not apply to a watched user: whoever holds its password must move to OAuth tokens.
-                Start with: oracle-financials-agent status
+                Start with: oracle-financials-agent status --mount fin
               runbook_url: https://example.com/oracle-financials/runbook/tokens.md#programs-still-read-passwords-near-the-deadline
