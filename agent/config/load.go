@@ -43,6 +43,7 @@ func parse(file string, text []byte, environ func(string) string, flags ...Flag)
 	c.keyLocations = &keyLocations{file: file, lines: map[string]int{}, envOrFlagByKey: map[string]string{}}
 	faults := c.parseYAML(text)
 	faults = append(faults, c.fillOmittedFromEnvironment(environ)...)
+	faults = append(faults, c.readMountVariable(environ, flags)...)
 	c.normalize()
 	c.fillDefaults()
 	faults = append(faults, c.readFlags(flags)...)

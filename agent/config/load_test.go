@@ -220,6 +220,7 @@ func TestEmptyVariableIsIgnored(t *testing.T) {
 		delete(asked, config.EnvVarName(key))
 	}
 
+	delete(asked, config.MountVariable)
 	if len(asked) > 0 {
 		t.Errorf("reads %v as well", asked)
 	}

@@ -33,6 +33,8 @@ type Client struct {
 	vault     Vault
 	pageSizes sync.Map // the report page size that last worked, by mount
 
+	mountAdvice string
+
 	maxQuotaWait time.Duration
 	onQuotaWait  func()
 	pacers       sync.Map // a *vaultauth.Pacer for each mount, because a quota on one mount must not delay the others
@@ -46,6 +48,13 @@ func New(vault Vault) *Client { return &Client{vault: vault} }
 func (c *Client) SetQuotaWait(maxWait time.Duration, onQuotaWait func()) *Client {
 	c.maxQuotaWait = maxWait
 	c.onQuotaWait = onQuotaWait
+	return c
+}
+
+// SetMountAdvice sets what to do about a fault that a wrong mount can cause, for mounts that do not come from the setting mounts. An empty
+// text keeps the usual advice. It must be called before the first request.
+func (c *Client) SetMountAdvice(advice string) *Client {
+	c.mountAdvice = advice
 	return c
 }
 

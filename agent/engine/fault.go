@@ -80,6 +80,8 @@ type call struct {
 	path       string // relative to the mount, such as check/gl-prod
 	capability string // as in a Vault policy, such as read or update
 	entryName  string // name of the integration or other entry in path, such as gl-prod; may be empty
+
+	mountAdvice string // see Client.SetMountAdvice
 }
 
 func (c call) fullPath() string { return c.mount + "/" + c.path }
@@ -134,17 +136,17 @@ func (c call) errorResponseFault(response *api.ResponseError) *Fault {
 	switch {
 	case response.StatusCode == http.StatusForbidden && saysInvalidToken(message):
 		return fail(Denied, "the agent's Vault token is no longer valid: if you ran a command, log in to Vault and run it again")
-	case response.StatusCode == http.StatusForbidden:
-		return fail(Denied, "Vault denied the agent's token the capability %s on %s: give the token the policy %s with the path of this mount. "+
-			"If the engine was moved, correct mounts",
-			c.capability, c.fullPath(), c.policyFileAdvice())
+	case response.StatusCode == http.StatusForbidden: // most tokens also get this for a mount that does not exist
+		return fail(Denied, "Vault denied the agent's token the capability %s on %s: give the token the policy %s with the path of this mount; %s",
+			c.capability, c.fullPath(), c.policyFileAdvice(), cmp.Or(c.mountAdvice, "if the engine was moved, correct mounts"))
 	case response.StatusCode == http.StatusNotFound && saysNoMount(message):
-		return fail(NotFound, "no engine is mounted at %s: if it was moved, correct mounts (vault secrets list shows where it is)", c.mount)
+		return fail(NotFound, "no engine is mounted at %s: %s",
+			c.mount, cmp.Or(c.mountAdvice, "if it was moved, correct mounts (vault secrets list shows where it is)"))
 	case response.StatusCode == http.StatusNotFound && pathNamesEntry && message != "":
 		return fail(NotFound, "%s (mount %s)", message, c.mount)
 	case response.StatusCode == http.StatusNotFound, response.StatusCode == http.StatusMethodNotAllowed:
-		return fail(NotFound, "%s responded, but not like this engine: "+
-			"check the mount, and check that the engine's version supports %s", c.mount, c.firstSegment())
+		return fail(NotFound, "%s responded, but not like this engine: %s, and check that the engine's version supports %s",
+			c.mount, cmp.Or(c.mountAdvice, "check the mount"), c.firstSegment())
 	case response.StatusCode == http.StatusBadRequest && message != "":
 		// Remove the hint about password=@FILE, because only the vault command has that syntax.
 		return fail(Refused, "%s", strings.TrimSuffix(vaultauth.LongErrorResponseText(response), usererror.FileHint))

@@ -60,8 +60,8 @@ func TestFaultKindAndAdvice(t *testing.T) {
 		"denied report": {
 			respond(403, `{"errors":["1 error occurred:\n\t* permission denied\n\n"]}`), report, engine.Denied,
 			"Vault denied the agent's token the capability read on oracle-financials/report: " +
-				"give the token the policy deploy/policies/agent.hcl, or operator.hcl for a person, with the path of this mount. " +
-				"If the engine was moved, correct mounts",
+				"give the token the policy deploy/policies/agent.hcl, or operator.hcl for a person, with the path of this mount; " +
+				"if the engine was moved, correct mounts",
 		},
 		"expired token": {
 			respond(403, `{"errors":["2 errors occurred:\n\t* permission denied\n\t* invalid token\n\n"]}`), report,

@@ -142,6 +142,7 @@ type reply struct {
 
 // send sends a request to the engine. A nil body makes it a read.
 func (c *Client) send(ctx context.Context, req call, query url.Values, body Fields) (reply, error) {
+	req.mountAdvice = c.mountAdvice
 	var response reply
 	fault := c.do(ctx, req, func(ctx context.Context, client *api.Client) (err error) {
 		response, err = req.exchange(ctx, client, query, body)

@@ -105,7 +105,7 @@ type Snapshot struct {
 	VaultHost     string          // with its port; empty outside the daemon
 }
 
-// DefaultMount is the mount that the agent reads unless it is given others.
+// DefaultMount is the mount that the agent reads unless a flag, a file or a variable names another.
 const DefaultMount = "oracle-financials"
 
 // NamesNeedMount reports whether people must be shown a name's mount. They need not if the default mount is the only one. A single mount

@@ -86,7 +86,7 @@ func (r *run) readConfig() error {
 	case address != "" && kept.Vault.Namespace != r.Engine.Namespace():
 		return fmt.Errorf("%s is for the namespace %q, and not %q: use that namespace, %s", r.ConfigFile, kept.Vault.Namespace, r.Engine.Namespace(), advice)
 	case !slices.Contains(kept.Mounts, r.Mount):
-		return fmt.Errorf("%s watches %s, and not %s: use that mount with --mount, %s", r.ConfigFile, strings.Join(kept.Mounts, " and "), r.Mount, advice)
+		return r.mountErrorf("%s watches %s, and not %s: use that mount with --mount, %s", r.ConfigFile, strings.Join(kept.Mounts, " and "), r.Mount, advice)
 	}
 	return nil
 }

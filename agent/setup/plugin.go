@@ -78,7 +78,7 @@ func (r *run) readMount(ctx context.Context) error {
 	case engine.IsNoMount(err):
 		return nil
 	case engine.IsKind(err, engine.NotFound), err == nil && info.Name != PluginName:
-		return fmt.Errorf("another secrets engine has the path %s: choose another with --mount", r.Mount)
+		return r.mountErrorf("another secrets engine has the path %s: choose another with --mount", r.Mount)
 	case err != nil:
 		return err
 	}

@@ -31,10 +31,11 @@ import (
 
 // Options holds what a run needs besides the answers.
 type Options struct {
-	Mount      string
-	ConfigFile string // the agent's configuration; empty for a name after the mount
-	PluginFile string
-	DryRun     bool
+	Mount       string
+	MountAdvice string // what config.Config.MountAdvice returns
+	ConfigFile  string // the agent's configuration; empty for a name after the mount
+	PluginFile  string
+	DryRun      bool
 
 	// Vault and Engine have the login of the person who runs the command.
 	Vault       *api.Client
@@ -149,7 +150,7 @@ func (r *run) importCommand() string {
 // prepare does everything that changes nothing. The secrets are asked for last, when no other obstacle is known.
 func (r *run) prepare(ctx context.Context, plan io.Writer) error {
 	if len(r.Mount) > maxMountLength {
-		return fmt.Errorf("--mount must have at most %d characters, because files and a service are named after it", maxMountLength)
+		return r.mountErrorf("--mount must have at most %d characters, because files and a service are named after it", maxMountLength)
 	}
 	if err := cmp.Or(r.checkDomainFlags(), r.checkWatchFlags()); err != nil {
 		return err
@@ -191,8 +192,17 @@ func (r *run) checkNothingDenied() error {
 	if len(r.denied) == 0 {
 		return nil
 	}
-	return fmt.Errorf("your Vault token lacks %s: ask Vault's administrator for the policy that `%s policy setup --mount %s` prints",
+	return r.mountErrorf("your Vault token lacks %s: ask Vault's administrator for the policy that `%s policy setup --mount %s` prints",
 		strings.Join(r.denied, "; "), shell.Quote(r.Program), shell.Quote(r.Mount))
+}
+
+// mountErrorf returns an error that a wrong mount can cause. It says so if the person may not know where the mount comes from.
+func (r *run) mountErrorf(format string, values ...any) error {
+	err := fmt.Errorf(format, values...)
+	if r.MountAdvice == "" {
+		return err
+	}
+	return fmt.Errorf("%w; %s", err, r.MountAdvice)
 }
 
 // takeSteps takes the steps until one fails, and writes a line for each. Once the token lacks a capability, the rehearsal goes on whatever

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -123,7 +124,7 @@ func (s *settings) proxy(ctx context.Context, p config.Proxy) error {
 	// refusal for an outage, and keeps using its credential.
 	vault.pacer.Store(vaultauth.NewPacer(limit, onPause))
 	if err := untilReady(startup, server, vaultauth.IsQuota); err != nil {
-		return err
+		return withMountAdvice(err, loaded)
 	}
 	vault.pacer.Store(nil)
 
@@ -136,6 +137,14 @@ func (s *settings) proxy(ctx context.Context, p config.Proxy) error {
 	defer manager.notify(stopping)
 
 	return server.Run(ctx)
+}
+
+// withMountAdvice adds the configuration's advice about the mount to the error of the first read, unless Vault is unavailable.
+func withMountAdvice(err error, loaded config.Config) error {
+	if loaded.MountAdvice() == "" || vaultauth.AsOutage(err) != nil {
+		return err
+	}
+	return fmt.Errorf("%w; %s", err, loaded.MountAdvice())
 }
 
 // mergeProxy applies the flag values in p to the configuration file's entry for the same integration. Without an entry, it returns p.

@@ -74,7 +74,10 @@ Commands that change integrations use your own Vault login.
 No command needs a configuration file. VAULT_ADDR, VAULT_TOKEN and Vault's other environment
 variables are enough, and so are OpenBao's, such as BAO_ADDR. Further settings come from flags, from
 the file that --config names, and from variables such as ORACLE_FINANCIALS_AGENT_MOUNTS. A flag
-overrides the file, and the file overrides a variable.`
+overrides the file, and the file overrides a variable.
+
+Without --mount, --config and ORACLE_FINANCIALS_AGENT_MOUNTS, the mount is the one in the variable
+MOUNT. If that is empty too, it is oracle-financials.`
 
 func rootCommand(s *settings) *cobra.Command {
 	showVersion := false

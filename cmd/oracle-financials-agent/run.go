@@ -171,7 +171,7 @@ func connector(log hclog.Logger, vault *sessionReader) func(config.Config) (agen
 		}
 		session.PersistRefusedLoginsIn(cmp.Or(c.StateDir, cacheDir()))
 		vault.session.Store(session)
-		client := engine.New(session).SetQuotaWait(daemonQuotaWait, nil)
+		client := engine.New(session).SetQuotaWait(daemonQuotaWait, nil).SetMountAdvice(c.MountAdvice())
 		return agent.Connection{Engine: client, KeepTokenValid: session.Run, TokenExpiry: session.Expiry}, nil
 	}
 }

@@ -64,7 +64,7 @@ func (s *settings) define(root *cobra.Command) {
 	flags.BoolP("help", "h", false, "show this help")
 	flags.StringVar(&s.config, "config", "", "configuration `FILE` (default: only environment variables and flags)")
 	flags.StringArrayVar(&s.mounts, "mount", nil,
-		"`PATH` of a mount of the engine, instead of the configured mounts; can be repeated (default oracle-financials)")
+		"`PATH` of a mount of the engine, instead of the configured mounts; can be repeated (default: $MOUNT, or else oracle-financials)")
 	flags.StringVarP(&s.output, "output", "o", string(output.Text), "`FORMAT` of the output: text, json or nagios")
 	flags.DurationVar(&s.timeout, "timeout", 0, "time limit of the command as a `DURATION`, such as 90s or 15m (each command has its own default)")
 	flags.StringVar(&s.address, "address", "", "Vault's `URL`, instead of VAULT_ADDR or BAO_ADDR")
@@ -207,7 +207,7 @@ func (s *settings) connect(ctx context.Context, limit time.Duration) (*connectio
 		config:   loaded,
 		session:  session,
 		log:      log,
-		engine:   engine.New(session).SetQuotaWait(limit, onPause),
+		engine:   engine.New(session).SetQuotaWait(limit, onPause).SetMountAdvice(loaded.MountAdvice()),
 		format:   format,
 
 		onQuotaPause: onPause,

@@ -47,9 +47,9 @@ Without --user, setup prepares the agent only with --smtp, or in a first run on 
 --watch-only stores a user without its password. The engine then knows the user only through the
 identity domain, and never logs in as that user.
 
-For a test environment, add --mount with a new path: the role, the files and the port then differ
-too. setup refuses a user that it can see in another mount, because mounts do not count each other's
-failed logins. --config names another file to write.
+For a test environment, give a new path in --mount or in the variable MOUNT: the role, the files and
+the port then differ too. setup refuses a user that it can see in another mount, because mounts do
+not count each other's failed logins. --config names another file to write, and never the mount.
 
 The exit code is 0 if every step is done, and 3 if one is not. It is also 3 if the user is stored
 already with a login that does not work.`
@@ -127,6 +127,7 @@ func (s *settings) setup(ctx context.Context, answers setup.Answers, pluginFile 
 	width, _ := terminalWidth(s.proc.out)
 	options := setup.Options{
 		Mount:        c.config.Mounts[0],
+		MountAdvice:  c.config.MountAdvice(),
 		ConfigFile:   configFile,
 		PluginFile:   cmp.Or(pluginFile, filepath.Join(filepath.Dir(self), setup.PluginName)),
 		DryRun:       s.dryRun,

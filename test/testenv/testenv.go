@@ -11,8 +11,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
-// prefixes begin the names of the variables that Vault, OpenBao and this project's programs read, including those from systemd.
-var prefixes = []string{"VAULT_", "BAO_", "ORACLE_FINANCIALS_", "NOTIFY_SOCKET", "WATCHDOG_"}
+// prefixes begin the names of the variables that Vault, OpenBao and this project's programs read, including those from systemd. A prefix
+// that ends with "=" is a whole name.
+var prefixes = []string{"VAULT_", "BAO_", "ORACLE_FINANCIALS_", "MOUNT=", "NOTIFY_SOCKET", "WATCHDOG_"}
 
 // testHosts are the hosts that tests name. The user's network proxy is not asked for them.
 const testHosts = "localhost,127.0.0.1,.invalid,.test,.example,example.com,oraclecloud.com"

@@ -16,7 +16,7 @@ import (
 func TestClearKeepsOnlyWhatTestsNeed(t *testing.T) {
 	kept := map[string]bool{
 		"VAULT_NAMESPACE": false, "BAO_ADDR": false, "ORACLE_FINANCIALS_AGENT_CONFIG": false, "NOTIFY_SOCKET": false,
-		"VAULT_BIN": true, "SEED": true,
+		"MOUNT": false, "MOUNTAIN": true, "VAULT_BIN": true, "SEED": true,
 	}
 	for name := range kept {
 		t.Setenv(name, "own")
