@@ -22,7 +22,8 @@ import (
 // A passwordChange holds the state of one run of the command change-password.
 type passwordChange struct {
 	integration
-	person Person
+	person   Person
+	location estate.Location
 
 	wasAlreadyDisabled   bool // the integration was disabled before this run began
 	verified             bool // Oracle has accepted the stored password in this run
@@ -47,7 +48,8 @@ type step func(context.Context) (step, error)
 // now. It ends with a line that says what applications get from Vault, and returns the command's exit code.
 func ChangePassword(ctx context.Context, vault Vault, person Person, s estate.Status, now time.Time) int {
 	c := &passwordChange{
-		person: person,
+		person:   person,
+		location: s.Location(),
 		integration: integration{
 			vault:     vault,
 			mount:     s.Mount,
@@ -106,7 +108,7 @@ func (c *passwordChange) introduceAndConfirm(ctx context.Context) (step, error) 
 			clock.Readable(*s.NextRotation), estate.AgentCommandLine("rotate", c.mount, c.name))
 	}
 
-	if yes, err := c.confirm(ctx, "Are the applications stopped, and may "+c.name+" be disabled now?"); !yes {
+	if yes, err := c.confirm(ctx, "Are the applications stopped, and may "+c.location.Qualify(c.name)+" be disabled now?"); !yes {
 		return nil, err
 	}
 	return c.disableAndAwaitTTL, nil
@@ -143,7 +145,7 @@ func (c *passwordChange) resume(ctx context.Context) (step, error) {
 		c.sayf("%s is already disabled. If you did not do that, find out why before you enable it.", c.name)
 	}
 
-	yes, err := c.confirm(ctx, "Are the applications stopped, and do you want to store a password?")
+	yes, err := c.confirm(ctx, "Are the applications stopped, and do you want to store a password for "+c.location.Qualify(c.name)+"?")
 	if !yes {
 		return c.askHowToContinue, err
 	}
@@ -281,7 +283,7 @@ func (c *passwordChange) confirmAndEnable(ctx context.Context) (step, error) {
 		c.sayf("No login has verified the password in Vault. If Oracle rejects it, applications will lock the account.")
 	}
 	if c.wasAlreadyDisabled || !c.verified {
-		if yes, err := c.confirm(ctx, "Enable "+c.name+"?"); !yes {
+		if yes, err := c.confirm(ctx, "Enable "+c.location.Qualify(c.name)+"?"); !yes {
 			return nil, err
 		}
 	}

@@ -18,6 +18,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
+	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
@@ -69,13 +70,19 @@ func (f *fixture) change(script string) int {
 	f.T.Helper()
 	f.script = strings.Fields(script)
 	client := engine.New(enginetest.NewVault(f.T, "oracle-financials", f.serve))
-	code := byhand.ChangePassword(f.T.Context(), client, f, estate.Status{Mount: "oracle-financials", Name: "gl"}, time.Now())
+	code := byhand.ChangePassword(f.T.Context(), client, f, estate.Status{Mount: "oracle-financials", Name: "gl", ServerURL: f.Sim.URL()}, time.Now())
 	shown := strings.Join(f.screen, "\n")
 	f.T.Log(shown)
 
 	last := f.screen[len(f.screen)-1]
 	if strings.Contains(shown, "Horse") || !strings.Contains(last, "pplications get") {
 		f.T.Error("the output shows a password, or does not end with what applications get")
+	}
+	for _, line := range f.screen {
+		decides := line == last || strings.HasPrefix(line, "Are the applications stopped") || strings.HasPrefix(line, "Enable ")
+		if decides && (!strings.Contains(line, "mount oracle-financials") || !strings.Contains(line, "pod "+oracle.Host(f.Sim.URL()))) {
+			f.T.Errorf("got %q, want the mount and the pod in it", line)
+		}
 	}
 	if clock.ReadableIn(shown) != shown {
 		f.T.Error("the output has a time in RFC 3339 outside a command")

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/output"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
@@ -32,7 +33,7 @@ func (c *passwordChange) conclude(ctx context.Context, err error) int {
 	again := "run `" + shell.Mount(c.mount).ChangePassword(c.name) + "`"
 	if err := c.refresh(ctx); err != nil {
 		cause := clock.ReadableIn(err.Error())
-		c.person.ShowHeading(fmt.Sprintf("It is not known what applications get from %s (%s). To continue, %s.", c.name, cause, again))
+		c.showLastLine(fmt.Sprintf("It is not known what applications get from %s (%s). To continue, %s.", c.name, cause, again))
 		return output.ExitUnknown
 	}
 
@@ -41,7 +42,7 @@ func (c *passwordChange) conclude(ctx context.Context, err error) int {
 		if end := c.storedUnlockWaitEnd(); c.now().Before(end) {
 			again += ", which waits until " + clock.Readable(end)
 		}
-		c.person.ShowHeading(fmt.Sprintf("Applications get nothing, because %s is disabled. To continue, %s.", c.name, again))
+		c.showLastLine(fmt.Sprintf("Applications get nothing, because %s is disabled. To continue, %s.", c.name, again))
 		return output.ExitCritical
 	}
 
@@ -49,7 +50,7 @@ func (c *passwordChange) conclude(ctx context.Context, err error) int {
 		return c.showFinalResult()
 	}
 
-	c.person.ShowHeading(fmt.Sprintf("Applications get what Vault has stored, because %s is enabled. To change its password, %s.", c.name, again))
+	c.showLastLine(fmt.Sprintf("Applications get what Vault has stored, because %s is enabled. To change its password, %s.", c.name, again))
 	if failed {
 		return output.ExitUnknown
 	}
@@ -71,10 +72,15 @@ func (c *passwordChange) showFinalResult() int {
 	if s.Expiry != nil {
 		served += ", which expires on " + clock.Readable(*s.Expiry) + account.OrEarlierSuffix(s.ExpiryFromAssumedAge(clock.Now()))
 	}
-	c.person.ShowHeading("Applications get " + served + ".")
+	c.showLastLine("Applications get " + served + ".")
 
 	if !c.verified || !s.NeedsNoRepair() {
 		return output.ExitWarning
 	}
 	return output.ExitOK
+}
+
+// showLastLine shows what applications get, together with the mount and the pod.
+func (c *passwordChange) showLastLine(text string) {
+	c.person.ShowHeading(text + " " + estate.ResultLocationText(c.location))
 }

@@ -50,7 +50,7 @@ func (c *passwordChange) askHowToContinue(ctx context.Context) (step, error) {
 
 	return c.menu(ctx, append(logins,
 		option{"change", "store another password", c.disableAndAwaitTTL},
-		option{"enable", "enable " + c.name + " without a login", c.confirmAndEnable},
+		option{"enable", "enable " + c.location.Qualify(c.name) + " without a login", c.confirmAndEnable},
 		option{"quit", "leave " + c.name + " disabled", nil})...)
 }
 

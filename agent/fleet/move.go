@@ -32,6 +32,11 @@ func ReadMove(ctx context.Context, e *engine.Client, mount, name string) (PodMov
 	return move, err
 }
 
+// Location returns the mount, and the pod as it is before the move.
+func (m PodMove) Location() estate.Location {
+	return estate.Location{Mount: m.Mount, Pod: oracle.Host(m.From)}
+}
+
 // TargetText describes where the move sends passwords: the address, and the CA if that changes.
 func (m PodMove) TargetText() string {
 	switch {
@@ -93,6 +98,7 @@ func (m PodMove) Run(ctx context.Context, e *engine.Client, dryRun bool, progres
 	add := func(name string, result Result) {
 		result.Mount = m.Mount
 		result.Name = name
+		result.Pod = m.Location().Pod
 		report.Results = append(report.Results, result)
 		progress(name)
 	}

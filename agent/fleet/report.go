@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/output"
 )
 
@@ -50,6 +51,7 @@ type Result struct {
 	Message       string   `json:"message"`
 	Warnings      []string `json:"warnings,omitempty"`
 	RepairCommand string   `json:"action,omitempty"` // the repair as a shell command
+	Pod           string   `json:"pod,omitempty"`    // as estate.Status.Pod returns it; empty if it is not known
 
 	throttledByOracle bool // Oracle answered 429, so the runner repeats the task
 }
@@ -135,6 +137,22 @@ func (r Report) counts() map[Outcome]int {
 	return counts
 }
 
+func (r Report) locations() (locations []estate.Location) {
+	for _, result := range r.Results {
+		locations = append(locations, estate.Location{Mount: result.Mount, Pod: result.Pod})
+	}
+	return locations
+}
+
+func (r Report) hasSeveralPods() bool {
+	pods := map[string]bool{}
+	for _, result := range r.Results {
+		pods[result.Pod] = true
+	}
+	delete(pods, "")
+	return len(pods) > 1
+}
+
 // WriteJSON writes the report as one JSON object.
 func (r Report) WriteJSON(w io.Writer, now time.Time) error {
 	r.Results = append([]Result{}, r.Results...) // encode an empty list as [], not null
@@ -149,15 +167,22 @@ func (r Report) WriteJSON(w io.Writer, now time.Time) error {
 	}{Schema, now.UTC().Format(time.RFC3339), r.counts(), r})
 }
 
-// WriteText writes a table, each distinct warning and repair command once, a summary and the notes. Problems come last in the table, where
-// they stay visible on a terminal. If withMounts is set, each name is prefixed with its mount.
+// WriteText writes a table, each distinct warning and repair command once, the mounts and pods, a summary and the notes. Problems come last
+// in the table, where they stay visible on a terminal. If withMounts is set, each name is prefixed with its mount.
 func (r Report) WriteText(w io.Writer, withMounts bool) error {
 	var text strings.Builder
 	var summary []string
 	var warnings, repairCommands textGroups
 	counts := r.counts()
 	table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "NAME\tRESULT\tMESSAGE")
+	withPods := r.hasSeveralPods()
+	writeRow := func(name, outcome, pod, message string) {
+		if withPods {
+			outcome += "\t" + output.PrintableLine(pod)
+		}
+		fmt.Fprintf(table, "%s\t%s\t%s\n", output.PrintableLine(name), outcome, output.Paragraph(message, "", 0))
+	}
+	writeRow("NAME", "RESULT", "POD", "MESSAGE")
 
 	// Write the rows in the order of their outcomes, and collect their warnings and repair commands.
 	for _, outcome := range []Outcome{Done, Planned, Unchanged, Skipped, Failed, Unfinished} {
@@ -175,7 +200,7 @@ func (r Report) WriteText(w io.Writer, withMounts bool) error {
 				label = result.Mount + "/" + result.Name
 			}
 
-			fmt.Fprintf(table, "%s\t%s\t%s\n", output.PrintableLine(label), outcome, output.Paragraph(result.Message, "", 0))
+			writeRow(label, string(outcome), result.Pod, result.Message)
 			for _, warning := range result.Warnings {
 				warnings.add(warning, maskNameInPaths(warning, result.Name), label)
 			}
@@ -194,6 +219,7 @@ func (r Report) WriteText(w io.Writer, withMounts bool) error {
 	}
 
 	if len(summary) > 0 {
+		fmt.Fprintln(&text, output.PrintableLine(estate.ResultLocationText(r.locations()...)))
 		fmt.Fprintf(&text, "%s.\n", strings.Join(summary, ", "))
 	}
 	if r.DryRun {
@@ -254,4 +280,24 @@ func Abbreviate(names []string) string {
 		return strings.Join(names, ", ")
 	}
 	return fmt.Sprintf("%s and %d more", strings.Join(names[:shown], ", "), len(names)-shown)
+}
+
+// NamesWithLocations returns the integrations as the subject of a question. It abbreviates the names of each location, but leaves no
+// location out.
+func NamesWithLocations(selected []estate.Status) string {
+	var locations []estate.Location
+	names := map[estate.Location][]string{}
+	for _, s := range selected {
+		l := s.Location()
+		if names[l] == nil {
+			locations = append(locations, l)
+		}
+		names[l] = append(names[l], s.Name)
+	}
+
+	var groups []string
+	for _, l := range locations {
+		groups = append(groups, l.Qualify(Abbreviate(names[l])))
+	}
+	return strings.Join(groups, ", and ")
 }

@@ -3,7 +3,6 @@ package fleet
 import (
 	"context"
 	"slices"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
@@ -67,24 +66,6 @@ func Retire(e *engine.Client, o RetireOptions) Action {
 		})
 		return result.and(combineInvalidationResults(response.Users)).withWarnings(warnings...)
 	}
-}
-
-// RetireQuestion returns the confirmation prompt for Retire. It warns about the integrations whose tokens have been read for less than
-// account.UsageWindow.
-func RetireQuestion(selected []estate.Status, now time.Time) string {
-	var all, brief []string
-	for _, s := range selected {
-		all = append(all, s.Name)
-		if s.Access != account.AccessToken && !s.Watched() && !s.Usage.ToAccount().TokenReads.CoversWindow(now) {
-			brief = append(brief, s.Name)
-		}
-	}
-
-	question := "Remove the passwords of " + Abbreviate(all) + " for good?"
-	if len(brief) == 0 {
-		return question
-	}
-	return "Warning for " + Abbreviate(brief) + ": " + account.ShortUsageHistoryWarning + ". " + question
 }
 
 func unknownResult(code string) Result {

@@ -11,6 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/oneshot"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 // Task is the work of a bulk command for one integration, directory or signer.
@@ -24,7 +25,7 @@ type Task struct {
 	LastRotationAt time.Time
 
 	// Run does the work. If dryRun is set, it must neither change anything nor cause a login, and returns Planned instead of
-	// Done. It must be safe to repeat. The runner fills in the mount and name of the result.
+	// Done. It must be safe to repeat. The runner fills in the mount, name and pod of the result.
 	Run func(ctx context.Context, dryRun bool) Result
 }
 
@@ -89,6 +90,7 @@ func (r Runner) Run(ctx context.Context, tasks []Task) []Result {
 					results[i] = r.runWithBackoff(ctx, tasks[i], slots, &successes)
 					results[i].Mount = tasks[i].Mount
 					results[i].Name = tasks[i].Name
+					results[i].Pod = oracle.Host(tasks[i].Pod)
 				}
 			})
 		}

@@ -78,6 +78,11 @@ func (t *targetMount) labelResult(u User, result fleet.Result) fleet.Result {
 		result.Name = cmp.Or(u.nameForFailureMessage(), u.Where)
 	}
 
+	// An address that the mount does not allow is no pod, and may be a misplaced password too.
+	if !result.Outcome.Succeeded() && !found && (!u.hostAllowed || u.forUnrelatedSite) {
+		result.Pod = ""
+	}
+
 	result.Warnings = slices.Concat(u.Warnings, result.Warnings)
 	if u.mayBeHeading && !found && result.Outcome != fleet.Done {
 		result.Warnings = append(result.Warnings, headingWarning)

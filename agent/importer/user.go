@@ -62,6 +62,7 @@ type User struct {
 	addressMayNotBePod bool // the record's address is neither the host of --set server_url nor recognizable as a pod
 	forUnrelatedSite   bool // the login was skipped because it belongs, or may belong, to another site
 	hostDisallowed     bool // the mount does not allow the server_url
+	hostAllowed        bool // the mount is known to allow the server_url
 
 	parts           nameParts
 	nameSourceField string // the field that supplied the integration's name; empty if a KV path supplied it
@@ -136,6 +137,7 @@ func (o Options) newUser(r record) User {
 	if u.serverURL() != "" {
 		pod = oracle.Host(u.serverURL())
 		u.hostDisallowed = o.AllowedHosts != nil && !oracle.HostAllowed(o.AllowedHosts, u.serverURL())
+		u.hostAllowed = o.AllowedHosts != nil && !u.hostDisallowed
 
 		var err error
 		if u.recordHasAddress, err = r.checkSite(u.serverURL()); err != nil {

@@ -57,6 +57,7 @@ func (r *run) ask(ctx context.Context, flag, given, question string, parse func(
 		return value, nil
 	}
 
+	r.announceLocation()
 	for {
 		answer, err := r.Person.Ask(ctx, question)
 		if err != nil {
@@ -91,6 +92,7 @@ func (r *run) askSecret(ctx context.Context, flag, file, question string, limit 
 		return secret.Value{}, nil
 	}
 
+	r.announceLocation()
 	for {
 		password, err := r.Person.AskSecret(ctx, question)
 		if err != nil {
@@ -101,6 +103,14 @@ func (r *run) askSecret(ctx context.Context, flag, file, question string, limit 
 			return password, nil
 		}
 		r.Person.Say("The answer " + err.Error() + ".")
+	}
+}
+
+// announceLocation says what the next questions are about. It does so before the first question, and again once the pod is known.
+func (r *run) announceLocation() {
+	if location := r.location(); location != r.announced {
+		r.Person.Say("These questions are about " + location.String() + ".")
+		r.announced = location
 	}
 }
 

@@ -82,6 +82,8 @@ type run struct {
 	createsDirectory bool
 	listsNewUser     bool // the run adds its user to allowed_usernames
 
+	announced estate.Location // what the person was last told that the questions are about
+
 	rehearsal      bool
 	denied         []string // the capabilities that the person's token lacks
 	clauses, notes []string // of the running step
@@ -209,6 +211,8 @@ func (r *run) mountErrorf(format string, values ...any) error {
 // fails, to find the others that it lacks.
 func (r *run) takeSteps(ctx context.Context, out io.Writer) error {
 	const indent = "          "
+	fmt.Fprintln(out, estate.ResultLocationText(r.location()))
+
 	for _, step := range []struct {
 		label  string
 		take   func(context.Context) error
@@ -289,6 +293,12 @@ func (r *run) addNotes(texts []string) {
 
 // mount returns what the run has read of the mount, which is empty while the engine is not mounted.
 func (r *run) mount() estate.Mount { return *cmp.Or(r.mounted, &estate.Mount{Path: r.Mount}) }
+
+// location returns the mount, and the pod once that is known.
+func (r *run) location() estate.Location {
+	address, _ := parsePod(r.Pod) // an invalid address may hold a secret
+	return estate.Location{Mount: r.Mount, Pod: oracle.Host(address)}
+}
 
 // commands returns the builder of vault commands for the mount.
 func (r *run) commands() shell.Mount { return shell.Mount(r.Mount) }

@@ -11,6 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -175,4 +176,36 @@ func TestPluginIsCopiedOnlyWhereItCanBe(t *testing.T) {
 			t.Errorf("for %s, got %+v, want %+v: %s", target, got, want, &out)
 		}
 	}
+}
+
+func TestCommandToContinueNamesDefaultMount(t *testing.T) {
+	t.Parallel()
+	r := &run{Options: Options{Mount: estate.DefaultMount}, Answers: Answers{Pod: "localhost"}}
+
+	if command := r.howToContinue().Error(); !strings.Contains(command, " --mount oracle-financials") {
+		t.Errorf("got %q, want --mount in it", command)
+	}
+}
+
+// A listener is a secretTeller that remembers what it is told.
+type listener struct {
+	secretTeller
+	told *strings.Builder
+}
+
+func (l listener) Say(text string) { l.told.WriteString(text) }
+
+func TestQuestionsAndResultNameMountAndPod(t *testing.T) {
+	atSite(t, func(s *site) {
+		s.store("ap", "INT_AP")
+		var told strings.Builder
+		s.person = listener{told: &told}
+
+		result, err := s.try(Answers{Domain: s.domain().Domain, ClientID: mounttest.ClientID})
+
+		want := estate.Location{Mount: estate.DefaultMount, Pod: oracle.Host(s.Sim.URL())}.String()
+		if err != nil || !strings.Contains(told.String(), want) || !strings.Contains(result, want) {
+			s.T.Errorf("got the error %v, the words %q and the result %q, want %q in both", err, told.String(), result, want)
+		}
+	})
 }

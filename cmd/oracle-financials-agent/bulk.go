@@ -26,6 +26,7 @@ repeat a flag, it must match one of the values. If several mounts have the same 
 MOUNT/NAME. It is an error if no integration matches.`
 
 const bulkHelp = `You can interrupt the command and run it again. It stops after 1h, or after the time in --timeout.
+If it asks for confirmation, that time starts with your answer.
 
 Exit code:
   0  everything succeeded, or needed no change
@@ -127,13 +128,7 @@ type targets struct {
 // vaultTime returns the time at which the statuses were read, by Vault's clock.
 func (t targets) vaultTime() time.Time { return t.all.Mounts[len(t.all.Mounts)-1].ReportGeneratedAt }
 
-func (t targets) String() string {
-	var names []string
-	for _, status := range t.selected {
-		names = append(names, status.Name)
-	}
-	return fleet.Abbreviate(names)
-}
+func (t targets) String() string { return fleet.NamesWithLocations(t.selected) }
 
 // readTargets returns the selected integrations. For exact names it reads no others, unless needsOthers says so of the named ones. A nil
 // needsOthers never does.

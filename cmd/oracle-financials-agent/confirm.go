@@ -22,16 +22,29 @@ func (s *settings) confirmFlags(cmd *cobra.Command) {
 	cmd.Flags().BoolVarP(&s.yes, "yes", "y", false, "do not ask for confirmation")
 }
 
+// asks reports whether the command asks for confirmation.
+func (s *settings) asks() bool { return !s.yes && !s.dryRun }
+
 // confirm asks a question on the terminal, unless --yes or --dry-run is set. The verb argument, such as "rotated", completes the
-// error message "nothing was ...".
-func (s *settings) confirm(ctx context.Context, question, verb string) error {
-	if s.yes || s.dryRun {
-		return nil
+// error message "nothing was ...". The time limit starts again after the answer, so the work must use the returned context.
+func (c *connection) confirm(ctx context.Context, question, verb string) (context.Context, error) {
+	if !c.asks() {
+		return ctx, nil
 	}
-	if !term.IsTerminal(int(s.proc.in.Fd())) {
-		return fmt.Errorf("nothing was %s, because there is no terminal to ask for confirmation: use --yes to confirm", verb)
+	if !term.IsTerminal(int(c.proc.in.Fd())) {
+		return ctx, fmt.Errorf("nothing was %s, because there is no terminal to ask for confirmation: use --yes to confirm", verb)
 	}
 
+	yes := false
+	restarted := c.restartLimitAfter(func(ctx context.Context) { yes = c.askYes(ctx, question) })
+	if !yes {
+		return restarted, fmt.Errorf("nothing was %s, because %w", verb, errDeclined)
+	}
+	return restarted, nil
+}
+
+// askYes asks a question, and reports whether the person enters yes before ctx ends.
+func (s *settings) askYes(ctx context.Context, question string) bool {
 	fmt.Fprintf(s.proc.err, "%s Enter yes to confirm: ", output.PrintableLine(question))
 	confirmed := make(chan bool, 1)
 	go func() { // read in a goroutine, because Ctrl-C cancels ctx but does not interrupt the read
@@ -41,22 +54,21 @@ func (s *settings) confirm(ctx context.Context, question, verb string) error {
 
 	select {
 	case yes := <-confirmed:
-		if yes {
-			return nil
-		}
+		return yes
 	case <-ctx.Done():
+		return false
 	}
-	return fmt.Errorf("nothing was %s, because %w", verb, errDeclined)
 }
 
-// copiesFail precedes each question that confirms a rotation.
+// copiesFail precedes a question that confirms rotations.
 const copiesFail = "Applications that keep a copy of an old password, even in a cache, will fail, and can lock the account. "
 
-// confirmRotations asks for confirmation, and returns a Rotator that replaces the passwords set before the time in --before.
-func (c *connection) confirmRotations(ctx context.Context, t targets, before, question string) (fleet.Rotator, error) {
+// confirmRotations asks for confirmation, and returns the context for the work and a Rotator that replaces the passwords set before
+// the time in --before.
+func (c *connection) confirmRotations(ctx context.Context, t targets, before, question string) (context.Context, fleet.Rotator, error) {
 	cutoff, err := fleet.ParseCutoff(before, t.vaultTime())
 	if err == nil {
-		err = c.confirm(ctx, copiesFail+question+" "+t.String()+"?", "rotated")
+		ctx, err = c.confirm(ctx, copiesFail+question+" "+t.String()+"?", "rotated")
 	}
 
 	if err == nil && !c.dryRun {
@@ -65,5 +77,5 @@ func (c *connection) confirmRotations(ctx context.Context, t targets, before, qu
 		}
 		fleet.WaitPast(ctx, cutoff, t.vaultTime())
 	}
-	return fleet.Rotator{Engine: c.engine, Cutoff: cutoff}, err
+	return ctx, fleet.Rotator{Engine: c.engine, Cutoff: cutoff}, err
 }

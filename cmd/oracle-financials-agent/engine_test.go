@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"io"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -26,7 +27,8 @@ import (
 // A watchedMount is the real engine with the integration gl. It records what the commands ask and get.
 type watchedMount struct {
 	*mounttest.Mount
-	older bool // responses lack api_level
+	older    bool              // responses lack api_level
+	onStderr func(text string) // if not nil, sees what a command writes to its standard error
 
 	mu     sync.Mutex
 	writes []string
@@ -59,6 +61,14 @@ func (m *watchedMount) serve(ctx context.Context, request *logical.Request) (*lo
 	return response, err
 }
 
+// Write passes a command's standard error to onStderr.
+func (m *watchedMount) Write(text []byte) (int, error) {
+	if m.onStderr != nil {
+		m.onStderr(string(text))
+	}
+	return len(text), nil
+}
+
 // run runs a command line in this process, and returns its standard error and exit code. The records begin anew.
 func (m *watchedMount) run(t *testing.T, in *os.File, line string) (stderr string, code int) {
 	m.writes, m.reads, m.bytes = nil, 0, 0
@@ -75,7 +85,7 @@ func (m *watchedMount) run(t *testing.T, in *os.File, line string) (stderr strin
 		environ: func(name string) string { return environ[name] },
 		in:      in,
 		out:     &out,
-		err:     &errs,
+		err:     io.MultiWriter(&errs, m),
 		wrap:    func(http.RoundTripper) http.RoundTripper { return vault },
 	})
 	return errs.String(), code

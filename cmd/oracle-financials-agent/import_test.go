@@ -191,3 +191,24 @@ func TestThousandWatchedUsersKeepToDomainsLimit(t *testing.T) {
 		}
 	})
 }
+
+func TestImportNamesItsPodButNoOtherAddress(t *testing.T) {
+	t.Parallel()
+	onDomainSite(t, []string{"API_A"}, func(s domainSite) {
+		const location = "pod " + podAddress + " in the mount " + siteMount
+
+		s.want(s.importOf("username,password", "API_A,Outdated-Horse-1"), 2, location)
+		s.want(s.importOf("username,password", "API_A,PASSWORD")+" --dry-run", 0, location)
+		s.want(s.importOf("server_url,username,password", "xy7kq2.example.com,API_A,PASSWORD")+" --dry-run", 2, "mount "+siteMount, "!pod xy7kq2")
+	})
+}
+
+func TestMoveNamesMountAndPod(t *testing.T) {
+	t.Parallel()
+	onDomainSite(t, []string{"API_A"}, func(s domainSite) {
+		s.want(s.importOf("username,password", "API_A,PASSWORD"), 0)
+		s.write("moves/prod", map[string]any{"server_url": s.URL, "new_server_url": s.NewURL})
+
+		s.want("move prod --yes", 0, "pod "+podAddress+" in the mount "+siteMount)
+	})
+}

@@ -77,7 +77,8 @@ func (c *connection) move(ctx context.Context, name, to string, fingerprints []s
 		return fleet.Report{}, err
 	}
 
-	if err := c.confirm(ctx, fmt.Sprintf("Send the logins of %s to %s?", move.From, move.TargetText()), "moved"); err != nil {
+	ctx, err = c.confirm(ctx, fmt.Sprintf("Move all entries of %s, and send their logins to %s?", move.Location(), move.TargetText()), "moved")
+	if err != nil {
 		return fleet.Report{}, err
 	}
 

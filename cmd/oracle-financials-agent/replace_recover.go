@@ -36,7 +36,7 @@ selected pods, whatever its exit code. docs/runbook/incidents.md explains how to
   oracle-financials-agent replace --owner treasury --before 2026-11-03T14:00Z --yes`,
 		Args: selectionArgs(&selection),
 		RunE: s.onSelection(&selection, nil, func(ctx context.Context, c *connection, t targets) ([]fleet.Result, error) {
-			rotator, err := c.confirmRotations(ctx, t, before, "Replace all passwords of")
+			ctx, rotator, err := c.confirmRotations(ctx, t, before, "Replace all passwords of")
 			if err != nil {
 				return nil, err
 			}
@@ -72,7 +72,7 @@ time stay, so a second run with the same time does only the remaining work.` + o
 			if err := fleet.CheckOnePod(t.selected); err != nil {
 				return nil, err
 			}
-			rotator, err := c.confirmRotations(ctx, t, before, "On "+t.selected[0].ServerURL+", replace all passwords of")
+			ctx, rotator, err := c.confirmRotations(ctx, t, before, "Replace all passwords of")
 			if err != nil {
 				return nil, err
 			}

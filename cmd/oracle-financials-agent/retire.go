@@ -31,7 +31,13 @@ tokens then need not work. To invalidate a password sooner or a second time, add
   oracle-financials-agent retire --signer fin --invalidate --yes`,
 		Args: selectionArgs(&selection),
 		RunE: s.onSelection(&selection, nil, func(ctx context.Context, c *connection, t targets) ([]fleet.Result, error) {
-			if err := c.confirm(ctx, fleet.RetireQuestion(t.selected, t.vaultTime()), "retired"); err != nil {
+			question := "Remove the passwords of " + t.String() + " for good?"
+			if options.Force {
+				question = "Vault cannot see an application that keeps its own copy of a password. " + question
+			}
+
+			ctx, err := c.confirm(ctx, question, "retired")
+			if err != nil {
 				return nil, err
 			}
 			return c.runTasks(ctx, fleet.Tasks(t.selected, fleet.Retire(c.engine, options))), nil

@@ -60,7 +60,7 @@ func rotateCommand(s *settings) *cobra.Command {
 			before = t.vaultTime().Add(-recentRotation).Format(time.RFC3339)
 		}
 
-		rotator, err := c.confirmRotations(ctx, t, before, "Rotate the passwords of")
+		ctx, rotator, err := c.confirmRotations(ctx, t, before, "Rotate the passwords of")
 		if err != nil {
 			return nil, err
 		}
@@ -80,14 +80,6 @@ func rotateCommand(s *settings) *cobra.Command {
 			isPlain := len(args) == 1 && selection.OnlyNames() && !s.dryRun && !s.flags.Changed("before")
 			if !isPlain {
 				return rotateSelection(cmd, args)
-			}
-
-			switch err := s.confirm(cmd.Context(), copiesFail+"Rotate the password of "+args[0]+" now?", "rotated"); {
-			case errors.Is(err, errDeclined):
-				s.warn("Nothing was rotated.")
-				return exitError(output.ExitWarning)
-			case err != nil:
-				return err
 			}
 
 			c, ctx, cancel, err := s.connect(cmd.Context(), rotateTime)
@@ -114,6 +106,15 @@ func (c *connection) rotate(ctx context.Context, args []string) error {
 	}
 
 	name := names[0]
+	ctx, err = c.confirmRotation(ctx, name)
+	switch {
+	case errors.Is(err, errDeclined):
+		c.warn("Nothing was rotated.")
+		return exitError(output.ExitWarning)
+	case err != nil:
+		return err
+	}
+
 	result, err := oneshot.Rotate(ctx, c.engine, name, func(update oneshot.RotationProgress) {
 		if words := output.DescribePhase(update.Phase); words != "" { // a finished rotation has no phase to print
 			c.warn("%s: %s", c.label(name), words)
@@ -127,8 +128,43 @@ func (c *connection) rotate(ctx context.Context, args []string) error {
 	}
 
 	c.warn("%s: %s", c.label(name), describeOutcome(result))
+	c.warn("%s", estate.ResultLocationText(result.Status.Location()))
 	shown := c.estateOfAnswers([]oneshot.StatusResult{{Status: result.Status}})
 	return c.showWithCode(c.detailed(shown), rotateCode(result))
+}
+
+// confirmRotation asks whether to rotate one integration, and returns the context for the work.
+func (c *connection) confirmRotation(ctx context.Context, name oneshot.IntegrationRef) (context.Context, error) {
+	if !c.asks() {
+		return ctx, nil
+	}
+
+	asked, err := c.engine.Status(ctx, name.Mount, name.Name)
+	if err != nil {
+		return ctx, err
+	}
+	ctx, err = c.confirm(ctx, rotationQuestion(asked), "rotated")
+	if err != nil || asked.Standby == nil {
+		return ctx, err
+	}
+
+	// The users of a pair take turns. After another rotation, this one would end the password that the question promised to keep.
+	now, err := c.engine.Status(ctx, name.Mount, name.Name)
+	if err == nil && now.Username != asked.Username {
+		err = errors.New("nothing was rotated, because the pair has changed to its other user since the question: if it needs another rotation, " +
+			"run the command again")
+	}
+	return ctx, err
+}
+
+// rotationQuestion returns the question before the rotation of one integration. For a pair, it says which user's password ends.
+func rotationQuestion(s estate.Status) string {
+	risk := copiesFail
+	if s.Standby != nil {
+		risk = fmt.Sprintf("The password of %s ends, so applications that keep a copy of it will fail, and can lock that user. "+
+			"The password of %s works until the next rotation. ", s.Standby.Username, s.Username)
+	}
+	return risk + "Rotate the password of " + s.Location().Qualify(s.Name) + " now?"
 }
 
 // explainLostResponse wraps a network error with a warning that the rotation may have started anyway.

@@ -159,6 +159,10 @@ type connection struct {
 	format  output.Format
 
 	onQuotaPause func() // tells the person, once, that a quota slows the command down
+
+	// restartLimitAfter calls wait without the command's time limit. It ends the context that had the limit, and returns one with the
+	// whole limit.
+	restartLimitAfter func(wait func(context.Context)) context.Context
 }
 
 // connect loads the configuration and logs in to Vault. The returned context ends after limit, or after --timeout if that is
@@ -197,6 +201,14 @@ func (s *settings) connect(ctx context.Context, limit time.Duration) (*connectio
 		return nil, nil, nil, err
 	}
 
+	restartLimitAfter := func(wait func(context.Context)) context.Context {
+		cancel()
+		wait(ctx)
+
+		var restarted context.Context
+		restarted, cancel = context.WithTimeout(ctx, limit)
+		return restarted
+	}
 	leave := func() {
 		cancel()
 		session.RevokeToken(ctx)
@@ -210,7 +222,8 @@ func (s *settings) connect(ctx context.Context, limit time.Duration) (*connectio
 		engine:   engine.New(session).SetQuotaWait(limit, onPause).SetMountAdvice(loaded.MountAdvice()),
 		format:   format,
 
-		onQuotaPause: onPause,
+		onQuotaPause:      onPause,
+		restartLimitAfter: restartLimitAfter,
 	}, bounded, leave, nil
 }
 
