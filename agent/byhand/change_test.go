@@ -266,6 +266,14 @@ func TestChangeRespectsOthers(t *testing.T) {
 	})
 
 	runTest(t, "enabled during the wait", func(f *fixture) { f.wantExit(3, "yes COLLEAGUE-ENABLES wait") })
+	runTest(t, "a pair with copies is offered one rotation", func(f *fixture) {
+		f.addDomain(fields{"standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword, "auto_rotate": false})
+		f.wantExit(3, "")
+		want := fmt.Sprint("`vault write oracle-financials/rotate/gl cas=", f.Read("status/gl")["credential_version"], "`")
+		if shown := strings.Join(f.screen, "\n"); !strings.Contains(shown, want) {
+			f.T.Errorf("want %s in:\n%s", want, shown)
+		}
+	})
 	runTest(t, "a pair is left alone", func(f *fixture) {
 		f.addDomain(fields{"standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword})
 		f.wantExit(3, "")

@@ -28,17 +28,23 @@ type Rotator struct {
 	// IsPodRefreshRecovery means that the command follows a pod refresh, which overwrites a pod with a copy of another. A refresh leaks no client
 	// secret, so none needs to be replaced.
 	IsPodRefreshRecovery bool
+
+	// sparesCopies means that nobody has confirmed the rotation of this integration by its name, so none starts if auto_rotate is false.
+	sparesCopies bool
 }
 
 // Rotate returns the action that rotates an integration of the selection once. For a pair of accounts, the previous password stays valid.
+// With auto_rotate=false, the action starts a rotation only if the selection names the integration exactly.
 func (r Rotator) Rotate(selection Selection) Action {
 	return func(ctx context.Context, s estate.Status, dryRun bool) Result {
 		// Whoever names an integration wants it rotated. A wider selection must be able to succeed although some have no password.
-		withoutPassword := Unchanged
 		if selection.NamesExactly(s) {
-			withoutPassword = Skipped
+			return r.rotateOnce(ctx, s, Skipped, dryRun)
 		}
-		return r.rotateOnce(ctx, s, withoutPassword, dryRun)
+
+		careful := r
+		careful.sparesCopies = true
+		return careful.rotateOnce(ctx, s, Unchanged, dryRun)
 	}
 }
 
@@ -109,6 +115,8 @@ func (r Rotator) ensureRotations(ctx context.Context, selected estate.Status, wa
 	switch {
 	case s.RotationPhase == account.PhaseUnresolved:
 		return Resultf(Skipped, "%s", s.Message).WithDefaultRepairCommand(s.RepairCommand)
+	case s.RotationInProgress() && dryRun && r.spares(s):
+		return Resultf(Planned, "would finish the open rotation, and start no other")
 	case s.RotationInProgress() && dryRun:
 		return Resultf(Planned, "would finish the open rotation, and rotate again if necessary")
 	case s.RotationInProgress():
@@ -128,6 +136,8 @@ func (r Rotator) ensureRotations(ctx context.Context, selected estate.Status, wa
 
 	missing := wanted - rotationsSince(s, history, r.Cutoff)
 	switch {
+	case missing > 0 && r.spares(s):
+		return skipRotationOff(s)
 	case dryRun && missing == 1:
 		return dryRunRotation(ctx, r.Engine, s, Resultf(Planned, "would rotate once"))
 	case dryRun && missing > 1:
@@ -135,7 +145,8 @@ func (r Rotator) ensureRotations(ctx context.Context, selected estate.Status, wa
 	}
 
 	for range missing {
-		// The cas (check-and-set) field prevents an extra rotation if another run or the scheduler has rotated in the meantime.
+		// The cas (check-and-set) field prevents an extra rotation if another run or the scheduler has rotated in the meantime. It also
+		// confirms the rotation to the engine.
 		s, result = r.requestAndAwaitRotation(ctx, s, "rotate", engine.Fields{"cas": s.CredentialVersion})
 		if result.Outcome != Done {
 			return result
@@ -146,6 +157,18 @@ func (r Rotator) ensureRotations(ctx context.Context, selected estate.Status, wa
 		return Resultf(Done, "both passwords of the pair are new; the version is %d", s.CredentialVersion).withWarnings(result.Warnings...)
 	}
 	return result
+}
+
+// spares reports whether r must not start a rotation of the integration. Being disabled in Vault is no exception, because that does not
+// stop an application with its own copy.
+func (r Rotator) spares(s estate.Status) bool { return r.sparesCopies && s.RotationOff() }
+
+// skipRotationOff returns the result for an integration that Rotator.spares. It has no repair command, because only the owner of the
+// applications knows which of the two commands is safe.
+func skipRotationOff(s estate.Status) Result {
+	return Resultf(Skipped, "has auto_rotate=false, so an application may keep a copy of the password, and lock the user after a rotation. "+
+		"If all applications read Vault, run `%s`. Otherwise stop those with a copy, and rotate it by name with `%s`",
+		estate.AgentCommandLine("set", s.Mount, s.Name)+" auto_rotate=true", estate.AgentCommandLine("rotate", s.Mount, s.Name))
 }
 
 // requestAndAwaitRotation starts or continues a rotation by writing to path. It waits up to rotationWaitTimeout for the rotation, and returns

@@ -46,7 +46,11 @@ With any other selection, or with --before, the command prints one result for ea
 leaves out those that were rotated in the last 12h, or after the time in --before, so that a second
 run does only the remaining work. An integration without a password, such as a watched user, is
 skipped if you name it, which fails the command, and is otherwise left unchanged. The time limit and
-the exit codes below apply to this form.`
+the exit codes below apply to this form.
+
+An integration with auto_rotate=false is rotated only if you give its exact name, because an
+application may keep a copy of its password. Any other selection skips it, which fails the command.
+A rotation that has already begun is finished in either case.`
 
 func rotateCommand(s *settings) *cobra.Command {
 	var selection fleet.Selection
@@ -60,7 +64,7 @@ func rotateCommand(s *settings) *cobra.Command {
 			before = t.vaultTime().Add(-recentRotation).Format(time.RFC3339)
 		}
 
-		ctx, rotator, err := c.confirmRotations(ctx, t, before, "Rotate the passwords of")
+		ctx, rotator, err := c.confirmRotations(ctx, t, before, rotationOffNotice(selection, t.selected)+"Rotate the passwords of")
 		if err != nil {
 			return nil, err
 		}
@@ -96,6 +100,21 @@ func rotateCommand(s *settings) *cobra.Command {
 	s.confirmFlags(cmd)
 	cmd.Flags().StringVar(&before, "before", "", "rotate only passwords that were set before this `TIME`"+timeHelp)
 	return cmd
+}
+
+// rotationOffNotice returns the sentence for a question that names the selected integrations whose rotation will not start, or "".
+func rotationOffNotice(selection fleet.Selection, selected []estate.Status) string {
+	var names []string
+	for _, s := range selected {
+		if s.RotationOff() && !selection.NamesExactly(s) {
+			names = append(names, s.Name)
+		}
+	}
+
+	if len(names) == 0 {
+		return ""
+	}
+	return "No rotation will start for " + fleet.Abbreviate(names) + ", because auto_rotate is false. "
 }
 
 // rotate rotates one integration. It prints each phase, and then the status.

@@ -32,6 +32,7 @@ func TestCommandsLeaveWatchedUserAlone(t *testing.T) {
 	t.Parallel()
 	const unchanged, skipped, stillValid = "api_vendor unchanged", "api_vendor skipped", "API_VENDOR may still log in"
 	onWatchingSite(t, func(s domainSite) {
+		s.want("set api_gl auto_rotate=true", 0)
 		must(s.t, s.Pod.Lock("API_VENDOR"))
 		s.Pass(2 * time.Minute)
 
