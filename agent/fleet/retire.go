@@ -12,7 +12,7 @@ import (
 
 // RetireOptions configure Retire.
 type RetireOptions struct {
-	Force      bool // also retire or invalidate a password that applications may need, and repeat an invalidation
+	Force      bool // also retire or invalidate a password without a proved move to tokens, and repeat an invalidation
 	Invalidate bool // also overwrite the password in Oracle with a value that is not stored anywhere
 }
 

@@ -15,18 +15,19 @@ func retireCommand(s *settings) *cobra.Command {
 		Use:   "retire [NAME...]",
 		Short: "Remove the passwords of integrations whose tokens work",
 		Long: `Removes each integration's password from Vault for good, so that applications can use only tokens.
-The standby account of a pair is removed too. The command skips an integration unless its
-applications have read tokens, and not the password, in the last 35 days. If you know that nothing
-needs such a password, name its integration and add --force. A watched user is always skipped.
+The standby account of a pair is removed too. A watched user is always skipped.
 
 Oracle still accepts a password that was only removed from Vault. With --invalidate, the engine also
 sets a password in Oracle that nobody knows, and verifies the change with one login. It does the
 same for former standby accounts. This needs a directory.
 
-An application that still sends its own copy would then lock the account. So with --invalidate, the
-command skips an integration until its applications have read only tokens for 35 days. Remove the
-password first, and run the command again with --invalidate after that time. The integration's
-tokens then need not work. To invalidate a password sooner or a second time, add --force.` + operatorHelp,
+Vault cannot see an application that keeps its own copy of a password. So the engine removes or
+invalidates a password only after a proved move to tokens, which takes 35 days of token reads
+without a read of the password. Until then, the command skips the integration. If you know that
+nothing needs the password, name its integration and add --force.
+
+You can also invalidate a password that was removed earlier, and the integration's tokens then need
+not work. To invalidate a password a second time, add --force.` + operatorHelp,
 		Example: `  oracle-financials-agent retire --signer fin --dry-run
   oracle-financials-agent retire --signer fin --invalidate --yes`,
 		Args: selectionArgs(&selection),
@@ -46,7 +47,7 @@ tokens then need not work. To invalidate a password sooner or a second time, add
 
 	s.selectionFlags(cmd, &selection)
 	s.confirmFlags(cmd)
-	cmd.Flags().BoolVar(&options.Force, "force", false, "also end passwords that applications may still need, and repeat an invalidation")
+	cmd.Flags().BoolVar(&options.Force, "force", false, "also end passwords without a proved move to tokens, and repeat an invalidation")
 	cmd.Flags().BoolVar(&options.Invalidate, "invalidate", false, "also set passwords in Oracle that nobody knows")
 	return cmd
 }
