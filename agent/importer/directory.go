@@ -92,9 +92,10 @@ func podDirectoryNote(directories []string, dryRun bool) string {
 		which = "their pods' directories " + prose.And(directories)
 	}
 
+	// The agent cannot know whether a directory's login may do more than read.
+	const effect = ". If a directory has the right to set passwords, rotate, replace and recover can use it for these users."
 	if dryRun {
-		return "New users without a directory would get " + which + ", so that rotate, replace and recover could change their passwords. " +
-			"To decline, add --set directory=none."
+		return "New users without a directory would get " + which + effect + " To decline, add --set directory=none."
 	}
-	return "New users without a directory got " + which + ", so rotate, replace and recover can now change their passwords."
+	return "New users without a directory got " + which + effect
 }

@@ -56,7 +56,6 @@ func (r *run) connectDomain(ctx context.Context) error {
 	if r.rehearsal {
 		return nil
 	}
-	r.notef("The commands rotate, replace and recover can now change the passwords of its users, except those of watched users. setup has started no rotation.")
 	return r.readMount(ctx) // the states depend on the directory
 }
 

@@ -24,7 +24,7 @@ func TestDomainServesThePodsUsersThatHaveNoDirectory(t *testing.T) {
 		s.store("far", "INT_FAR", fields{"server_url": "https://localhost:1", "verify_connection": false, "disabled": true})
 		s.Sim.Pod().ResetLogs()
 
-		s.setUp(s.domain("EXT_*, API_X"), "localhost works", "rotate, replace and recover")
+		s.setUp(s.domain("EXT_*, API_X"), "localhost works")
 
 		s.wantField("config", "allowed_hosts", "[localhost 127.0.0.1]")
 		s.wantField(podDirectory, "allowed_server_hosts", "["+strings.TrimPrefix(s.Sim.URL(), "https://")+"]")

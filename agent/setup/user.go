@@ -251,8 +251,8 @@ func (r *run) writeLogin(ctx context.Context, name, directory string) error {
 	}
 
 	r.sayf("%s works, stored as %s", r.User, withDirectory(name, directory))
-	if directory != "" && r.Domain == "" { // with --domain, the previous step has said so
-		r.notef("The commands rotate, replace and recover can now change this password. setup has started no rotation.")
+	if directory != "" && r.Domain == "" { // the person has not asked for this directory
+		r.notef("If the directory has the right to set passwords, rotate, replace and recover can use it for this user. setup has started no rotation.")
 	}
 	return r.describeNewUser(ctx, name)
 }

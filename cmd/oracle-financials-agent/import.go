@@ -24,8 +24,9 @@ The engine verifies each user with a login, and a bad row does not stop the othe
 already stored, it gets the imported password only if Oracle rejects the stored one, or if it is
 only watched. Scheduled rotation stays off until you set a policy and auto_rotate=true.
 
-A new user gets the only directory that belongs to its pod and allows it, so rotate, replace and
-recover can then change its password. To decline, give the field directory the value none.
+A new user gets the only directory that belongs to its pod and allows it. If that directory has the
+right to set passwords, rotate, replace and recover can then change the user's password. To decline,
+give the field directory the value none.
 
 With --set watch_only=true, the command stores watched users, which have no password. The engine
 then sends no login, and reads their locks and expiry from the pod's identity domain. The file can

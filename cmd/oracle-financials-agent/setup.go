@@ -40,8 +40,8 @@ docs/runbook/expiry.md says how to change them.
 
 --domain connects the pod's identity domain, which shows each lock and its cause within two minutes.
 It creates a directory that is named after the pod, and gives it to the pod's users that have none.
-The directory allows those users, and the ones in --domain-users. The commands rotate, replace and
-recover can then change their passwords, but setup skips a user that a schedule would rotate.
+The directory allows those users, and the ones in --domain-users. Its client needs only the right to
+read users. setup starts no rotation, and so skips a user that a schedule would rotate.
 Without --user, setup prepares the agent only with --smtp, or in a first run on a terminal.
 
 --watch-only stores a user without its password. The engine then knows the user only through the
