@@ -272,13 +272,13 @@ func TestChangePasswordIsInterruptedAtEachStep(t *testing.T) {
 
 			d = startChange(m)
 			d.answer("(yes/no)", "no", "What next?", "test")
-			d.screen.await(t, "Enable gl?")
+			d.screen.await(t, "Enable gl on the pod ")
 			interrupt(d)
 			d.wantEnd(2, "Applications get nothing")
 
 			m.Read("creds/gl").Want(http.StatusForbidden)
 			d = startChange(m)
-			d.answer("(yes/no)", "no", "What next?", "test", "Enable gl?", "yes")
+			d.answer("(yes/no)", "no", "What next?", "test", "Enable gl on the pod ", "yes")
 			d.wantEnd(0, served)
 		}
 	}
