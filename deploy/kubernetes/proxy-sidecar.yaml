@@ -17,7 +17,7 @@
 #   if vault policy read $NAME > /dev/null 2>&1 || vault read auth/kubernetes/role/$NAME > /dev/null 2>&1; then
 #       echo "Vault already has a policy or role $NAME, so choose another name." >&2; false
 #   else
-#       oracle-financials-agent policy proxy gl-prod --mount "$MOUNT" | vault policy write $NAME - &&
+#       oracle-financials-agent policy proxy gl-prod | vault policy write $NAME - &&
 #           vault write auth/kubernetes/role/$NAME audience=vault bound_service_account_names=journal-import \
 #               bound_service_account_namespaces=finance token_policies=$NAME token_period=1h
 #   fi

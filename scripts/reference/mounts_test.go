@@ -15,7 +15,7 @@ var (
 	// defaultMount matches the default mount as a path, and the Vault policies for people that are named after it.
 	defaultMount = regexp.MustCompile(`(^|[\s"'=\[]|/v1/)oracle-financials($|[\s"'/\]]|-(\$|administrator|auditor|operator|setup))`)
 	placeholder  = regexp.MustCompile(`[\s"=]MOUNT($|[\s"/])`)
-	// agentCommand matches a command of the agent that uses the default mount unless it is given another.
+	// agentCommand matches a command of the agent that works on a mount.
 	agentCommand = regexp.MustCompile(`oracle-financials-agent (change-password|check|export|history|import|move|plan|policy|proxy|recover|` +
 		`release|replace|retire|rotate|run|set|setup|status|sweep)\b[^|;&]*`)
 	givenMount = regexp.MustCompile(`--mount "\$\{?MOUNT|--config `)
@@ -25,11 +25,10 @@ var (
 
 // mountExceptions holds parts of the commands that need no MOUNT.
 var mountExceptions = []string{
-	"cd oracle-financials",                  // the folder of a clone
-	"vault events subscribe",                // takes a type of event, which is the same for all mounts
-	"oracle-financials-agent policy import", // is for a KV engine
-	"vault path-help",                       // prints the same help for all mounts
-	"bin/oracle-financials-agent setup",     // runs in a new package, and creates the mount
+	"cd oracle-financials",              // the folder of a clone
+	"vault events subscribe",            // takes a type of event, which is the same for all mounts
+	"vault path-help",                   // prints the same help for all mounts
+	"bin/oracle-financials-agent setup", // runs in a new package, and creates the mount
 }
 
 // People paste the same commands for test and for production, so no command may choose the mount for them.
@@ -89,8 +88,10 @@ func mountFault(command string) string {
 		return "names the default mount"
 	case placeholder.MatchString(command):
 		return "has MOUNT as a placeholder, not as a variable"
-	case agent != "" && !givenMount.MatchString(agent):
-		return `lacks --mount "$MOUNT"`
+	case strings.Contains(agent, " --yes") && !givenMount.MatchString(agent): // no question would show that MOUNT is not set
+		return `has --yes, but lacks --mount "$MOUNT"`
+	case strings.Contains(agent, " --mount ") && !givenMount.MatchString(agent):
+		return "names a mount of its own"
 	}
 	return ""
 }

@@ -4,7 +4,7 @@
 # the mount's path first. Skip the first command if that policy exists, because it would overwrite your changes, and the second if AppRole is
 # enabled.
 #
-#     oracle-financials-agent policy application gl-prod --mount "$MOUNT" | vault policy write "$MOUNT-gl-prod-application" -
+#     oracle-financials-agent policy application gl-prod | vault policy write "$MOUNT-gl-prod-application" -
 #     vault auth enable approle
 #     vault write "auth/approle/role/${MOUNT:?}-gl-application" token_policies="$MOUNT-gl-prod-application" token_period=1h
 #     mkdir -p ~/gl-prod && sed "s#oracle-financials/#${MOUNT:?}/#" docs/examples/vault-agent/gl-prod.ctmpl > ~/gl-prod/gl-prod.ctmpl
