@@ -58,6 +58,9 @@ func moving(t testing.TB) pagetest.Agent {
 	all := []fields{
 		pagetest.OK("ap-prod").With(pagetest.ReadBy("approle-ap", "kubernetes-erp-payables")),
 		pagetest.OK("ar-billing").With(fields{"server_url": "https://fa-us2.fa.ocs.oraclecloud.com"}).With(pagetest.ReadBy("approle-ar")),
+		pagetest.OK("dunning").With(pagetest.Because(account.ReasonModuleForbidden)).With(fields{
+			"modules": fields{"AR": fields{"result": "forbidden", "http_status": 403}},
+		}),
 		pagetest.OK("cm-treasury").With(pagetest.Signed("both")).With(fields{
 			"reason": "token_trouble", "severity": "warning",
 			"message": "The login works by password, but not by token: " +
@@ -76,6 +79,9 @@ func moving(t testing.TB) pagetest.Agent {
 			"usage":               fields{"since": pagetest.In(-40 * day), "password_last_read_time": pagetest.In(-38 * day)},
 		}),
 		pagetest.OK("gl-prod").With(pagetest.Signed("token")).With(fields{"password_expiry_time": nil, "password_set_time": nil}),
+		pagetest.OK("po-connector").With(pagetest.Signed("token")).With(fields{
+			"client_id": "4f5a6b", "password_expiry_time": nil, "password_set_time": nil, "usage": fields{"since": pagetest.In(-day)},
+		}),
 	}
 
 	for i := range 12 {
