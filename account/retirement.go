@@ -60,7 +60,3 @@ func (s Snapshot) retirementSparesRepair(now time.Time) bool {
 	mayTest := denial == lockout.Allowed || denial == lockout.DenyInFlight
 	return s.PasswordUnused(now) && !s.ApplicationsFollowRotations() && s.SupportsChangePasswordCmd() && mayTest
 }
-
-// ShortUsageHistoryWarning is the warning for retiring a password before tokens have been read for UsageWindow.
-const ShortUsageHistoryWarning = "tokens have been read for less than 35 days, so a monthly job may still need the password, " +
-	"and an application with its own copy never shows up: wait, unless you know that all applications use tokens"

@@ -36,11 +36,6 @@ func (r ReadSeries) With(other ReadSeries) ReadSeries {
 	return other
 }
 
-// CoversWindow reports whether the series began at least UsageWindow ago, and has not ended.
-func (r ReadSeries) CoversWindow(now time.Time) bool {
-	return InUse(r.Last, now) && !now.Before(r.First.Add(UsageWindow))
-}
-
 // MoveProvedAt returns when the move to tokens is proved, if applications go on reading tokens and nobody reads the password again. It
 // returns zero while no token is read.
 func (u Usage) MoveProvedAt(now time.Time) time.Time {
