@@ -45,6 +45,9 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 	if b.cache.OldPasswordsStillInvalid(entry) {
 		data["password_invalidated"] = true
 	}
+	if entry.LastInvalidation.Result == account.ResultFailed {
+		data["invalidation_failed"] = true
+	}
 	if snapshot.Token != nil {
 		data["token"] = tokenStatus(snapshot, now)
 	}

@@ -100,6 +100,7 @@ type Status struct {
 	Standby *Status `json:"standby"` // the other account of a pair, or nil; only the fields about one account are set
 
 	PasswordInvalidated bool `json:"password_invalidated"` // the password was removed from Vault and also made unusable in Oracle
+	InvalidationFailed  bool `json:"invalidation_failed"`  // the last attempt to do so has set no password
 
 	// DirectoryExpiring means that the only cause of configuration_trouble is the expiry of the directory's own password.
 	DirectoryExpiring bool `json:"directory_password_expiring"`

@@ -8,6 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
+	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 // The commands in this file change only the integration that they stand beside. The page builds none that writes a signer or a
@@ -38,7 +39,7 @@ func instructionFor(r statusWithMount, step estate.MigrationStep, now time.Time)
 
 	switch step {
 	case stepRepair:
-		return instruct(obstacleText(obstacleToStep(r, r.NextMigrationStep()))+" The move to tokens can continue when that is repaired.",
+		return instruct(obstacleText(r, obstacleToStep(r, r.NextMigrationStep()))+" The move to tokens can continue when that is repaired.",
 			command{}, docsSection{"docs/runbook/README.md", "Symptoms and alerts"})
 	case estate.StepEnable:
 		return instruct("The move to tokens can continue when the integration is enabled again.", command{},
@@ -74,8 +75,8 @@ func instructionFor(r statusWithMount, step estate.MigrationStep, now time.Time)
 		docsSection{"docs/runbook/README.md", "Symptoms and alerts"})
 }
 
-// obstacleText returns the sentence that names an obstacle.
-func obstacleText(o obstacle) string {
+// obstacleText returns the sentences that name an obstacle.
+func obstacleText(r statusWithMount, o obstacle) string {
 	switch o {
 	case obstacleStandby:
 		return "The standby account has a problem, and both users of a pair need a working token."
@@ -94,11 +95,19 @@ func obstacleText(o obstacle) string {
 	case obstacleDirectoryMayNotSet:
 		return "The engine does not let the directory set this password, because the directory does not serve this user or pod, or " +
 			"another entry has the same user."
+	case obstacleDirectoryLacksRight:
+		return "The directory's last attempt to set this password failed. " + passwordRightText(r)
 	case obstacleOtherUsers:
 		return "The integration has a former user or a standby account whose password the engine may be unable to reset."
 	case obstacleOwnProblem, noObstacle:
 	}
 	return "The integration has a problem."
+}
+
+// passwordRightText returns the sentence that names the right which the integration's directory needs for an invalidation.
+func passwordRightText(r statusWithMount) string {
+	directory, _ := r.mount.DirectoryOf(r.Status)
+	return "To set passwords, the directory needs " + account.PasswordRight(oracle.DirectoryKind(directory.Type)) + "."
 }
 
 // moveApplicationAdvice says how an application changes to tokens. It has no command, because the engine would take the read by a person
@@ -151,7 +160,7 @@ func signerMigrationInstruction(r statusWithMount) migrationInstruction {
 		return instruct(needs+"Every signer that allows "+users+" is disabled. An administrator can enable one.", command{},
 			docsSection{"docs/runbook/incidents.md", "Stop an integration or signer"})
 	case len(usable) == 0:
-		return instruct(needs+obstacleText(obstacleSigner), command{}, docsSection{"docs/runbook/tokens.md", "The identity domain refuses a signer"})
+		return instruct(needs+obstacleText(r, obstacleSigner), command{}, docsSection{"docs/runbook/tokens.md", "The identity domain refuses a signer"})
 	}
 
 	// Prefer a signer that the identity domain trusts already.
@@ -213,10 +222,11 @@ func passwordRemovalInstruction(r statusWithMount) migrationInstruction {
 		return instruct(text+", and reset it in Fusion so that old copies stop working:", retireCommand(r), guide)
 	}
 	if o := obstacleToInvalidation(r); o != noObstacle {
-		return instruct(text+". "+obstacleText(o)+" So this command removes the password only from Vault, and old copies keep working:",
+		return instruct(text+". "+obstacleText(r, o)+" So this command removes the password only from Vault, and old copies keep working:",
 			retireCommand(r), guide)
 	}
-	return instruct(text+". The directory sets a password that nobody knows, so old copies stop working:", retireCommand(r, "invalidate=true"), guide)
+	return instruct(text+". "+passwordRightText(r)+" The directory then sets a password that nobody knows, so old copies stop working:",
+		retireCommand(r, "invalidate=true"), guide)
 }
 
 func retireCommand(r statusWithMount, fields ...string) command {
@@ -250,15 +260,19 @@ func noPasswordInstruction(r statusWithMount, now time.Time) migrationInstructio
 
 	const mayWork = done + "An old password may still work in Oracle. " + unseenCopies
 	switch o := obstacleToInvalidation(r); {
+	case o == obstacleDirectoryLacksRight:
+		return instruct(mayWork+obstacleText(r, o)+" When the cause is fixed, repeat the invalidation as the guide shows, or reset the password "+
+			"in Fusion.", command{}, tokenGuide("7. Invalidate the old password"))
 	case o != noObstacle && o != obstacleOtherUsers:
-		return instruct(mayWork+obstacleText(o)+" When no application sends a copy, you can reset the password in Fusion.", command{}, retirement)
+		return instruct(mayWork+obstacleText(r, o)+" When no application sends a copy, you can reset the password in Fusion.", command{}, retirement)
 	case !r.TokenMoveProved:
 		return instruct(mayWork+"So wait before you invalidate it."+invalidationWaitText(r, now), command{}, retirement)
 	case o == obstacleOtherUsers:
 		return instruct(mayWork+"This dry run shows which users the engine can reset, and what to do about the others. When no application "+
 			"sends a copy, repeat it without dry_run:", retireCommand(r, "invalidate=true", "dry_run=true"), retirement)
 	}
-	return instruct(mayWork+"When none does, replace it with one that nobody knows:", retireCommand(r, "invalidate=true"), retirement)
+	return instruct(mayWork+passwordRightText(r)+" When no application sends a copy, replace the password with one that nobody knows:",
+		retireCommand(r, "invalidate=true"), retirement)
 }
 
 // invalidationWaitText returns the sentence that says from when the engine invalidates a removed password.

@@ -26,9 +26,10 @@ const (
 	obstacleSigner            // the signer gets no tokens
 	obstacleDirectoryExcludes // the directory is missing or does not allow the user, which fails every write
 
-	obstacleDirectoryFails     // the directory cannot reach Oracle, log in or do its work
-	obstacleDirectoryMayNotSet // the engine does not let the directory set a password of the integration
-	obstacleOtherUsers         // a former user or a standby may be one whose reset the engine cannot finish
+	obstacleDirectoryFails      // the directory cannot reach Oracle, log in or do its work
+	obstacleDirectoryMayNotSet  // the engine does not let the directory set a password of the integration
+	obstacleDirectoryLacksRight // the last rotation or invalidation suggests that the directory may only read
+	obstacleOtherUsers          // a former user or a standby may be one whose reset the engine cannot finish
 )
 
 // obstacleToStep returns what must be repaired before a step. It runs for each integration of a mount, so it must not look at the others.
@@ -114,6 +115,8 @@ func obstacleToInvalidation(r statusWithMount) obstacle {
 		return obstacleDirectoryMayNotSet
 	case directory.State != account.DirectoryOK && directory.State != account.DirectoryUnchecked:
 		return obstacleDirectoryFails
+	case r.InvalidationFailed || r.RotationFailure() == account.DirectoryRefused:
+		return obstacleDirectoryLacksRight
 	case len(r.FormerUsernames) > 0:
 		return obstacleOtherUsers
 	case r.Standby != nil && (r.Standby.LastSuccess == nil || stopsTokens(statusWithMount{r.Standby, r.mount})):

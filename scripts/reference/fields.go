@@ -41,8 +41,9 @@ var internalFields = map[string][]string{
 	"/directories/{name}":  {"audit_users"},
 	"/integrations/{name}": {"if_refused"},
 	"/status/{name}": {
-		"audit_users", "event_seq", "no_result", "oracle_message", "password_invalidated", "password_logins_may_have_ended", "password_refused",
-		"password_ended", "password_replaced", "password_retirement", "password_unused", "release_refused", "roles_change", "rules",
+		"audit_users", "event_seq", "invalidation_failed", "no_result", "oracle_message", "password_invalidated",
+		"password_logins_may_have_ended", "password_refused", "password_ended", "password_replaced", "password_retirement", "password_unused",
+		"release_refused", "roles_change", "rules",
 	},
 	"/sweep": {"checked", "due", "failed", "remaining", "results", "rotated", "skipped"},
 }

@@ -158,6 +158,13 @@ func directoryRejected(m *mounttest.Mount) {
 	m.Sim.Pod().Domain.RevokeTokens()
 }
 
+// readOnly takes the right to set passwords from the directory's client.
+func readOnly(m *mounttest.Mount) {
+	client := oraclesim.Client{ID: mounttest.ClientID, Secret: mounttest.ClientKey, Rights: []oraclesim.Right{oraclesim.RightReadUsers}}
+	mounttest.Must(m.T, m.Sim.Pod().Domain.RemoveClient(client.ID))
+	mounttest.Must(m.T, m.Sim.Pod().Domain.AddClient(client))
+}
+
 // spendLogins has an operator try other passwords until the guard allows no more logins.
 func spendLogins(m *mounttest.Mount) {
 	for i := range lockout.MaxInARow {

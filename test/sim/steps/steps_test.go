@@ -41,6 +41,11 @@ const (
 	tryInvalidate = "retire/gl invalidate=true dry_run=true"
 )
 
+var (
+	tryRotation     = try(logical.UpdateOperation, "rotate/gl", fields{"force": true})
+	tryInvalidation = try(logical.UpdateOperation, "retire/gl", fields{"invalidate": true})
+)
+
 func offers(commands ...string) []string { return commands }
 
 func states() []state {
@@ -141,6 +146,7 @@ func statesOfTheRetirement() []state {
 		{"a proved move of a user that the directory excludes", all(domain, moved, directoryAllows("JOB_*")), repair, nil},
 
 		{"a proved move with a rejected directory", all(domain, moved, directoryRejected, check), estate.StepRemove, offers(retire)},
+		{"a proved move after a refused rotation", all(domain, readOnly, tryRotation, moved), estate.StepRemove, offers(retire)},
 		{"a proved move with a locked standby", all(pair, moved, lock(standby), check), estate.StepRemove, offers(retire)},
 		{"a proved move with an excluded standby", all(pair, moved, directoryAllows(user)), estate.StepRemove, offers(retire)},
 		{"a proved move with a former user", all(domain, otherUser, moved), estate.StepRemove, offers(retire)},
@@ -164,6 +170,7 @@ func statesWithoutPassword() []state {
 		{"retired without a directory", moved, estate.StepDone, nil},
 		{"retired with a directory", all(domain, moved), estate.StepDone, offers(invalidate)},
 		{"retired and invalidated", all(domain, moved, put("retire/gl", fields{"invalidate": true})), estate.StepDone, nil},
+		{"retired, but not invalidated", all(domain, readOnly, signed, proved, tryInvalidation, check), estate.StepDone, nil},
 		{"retired with a former standby", all(pair, moved), estate.StepDone, offers(tryInvalidate)},
 		{"retired with a former user", all(domain, otherUser, moved), estate.StepDone, offers(tryInvalidate)},
 		{"retired with a rejected directory", all(domain, moved, directoryRejected, wait(14*time.Hour), check), estate.StepDone, nil},
