@@ -101,7 +101,7 @@ func (s *settings) changePassword(cmd *cobra.Command, args []string) error {
 	// If the pod refuses several users, this password may be right.
 	symptom := t.selected[0].Symptom()
 	if advice, refused := estate.CausesIn(t.all.Statuses()).PodAdvice(symptom.Reason, []estate.Symptom{symptom}); refused {
-		c.warn("%s", advice.Message)
+		c.warn("%s\n    %s", advice.Message, advice.RepairCommand)
 	}
 
 	width, isTerminal := terminalWidth(s.proc.out)
