@@ -205,5 +205,5 @@ const (
 	messageHelp = "A short text for people that gives the effect on applications, the cause and the next step."
 	actionHelp  = "The command for the safest fix. It is either the agent's change-password, or a vault command for bash or zsh. The message " +
 		"says when to run the command. Absent if no command helps."
-	warningsHelp = "Advice that did not fit into message, and other commands that may help."
+	warningsHelp = "Other commands that may help, and details that the next step does not depend on."
 )
