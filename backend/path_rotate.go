@@ -79,7 +79,8 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 	versionBefore := snapshot.Integration.CredentialVersion
 	cas, hasCAS := req.fields["cas"].(int)
 	if hasCAS && cas != versionBefore {
-		return nil, usererror.OtherVersion(req.name, versionBefore)
+		return nil, usererror.New(usererror.CASMismatch, "nothing was rotated, because cas does not match. credential_version is now %d, so "+
+			"somebody may have rotated already. To see what is left to do, run `vault read MOUNT/status/%s`", versionBefore, req.name)
 	}
 	if err := checkHasRotatablePassword(snapshot); err != nil {
 		return nil, err
