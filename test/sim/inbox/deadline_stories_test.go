@@ -59,7 +59,7 @@ func newMigration(s *site) *migration {
 	s.add(scheduledByFusion, scheduledByFusion, 0, fields{"directory": "fusion"})
 	s.add(signed, tokensOnly, 0, fields{"signer": "fin"})
 	s.Read("token/" + nameOf(tokensOnly))
-	s.Put("retire/"+nameOf(tokensOnly), nil)
+	s.Put("retire/"+nameOf(tokensOnly), fields{"force": true})
 
 	return &migration{site: s, readsTokens: map[int]bool{moved: true, tokensOnly: true}}
 }

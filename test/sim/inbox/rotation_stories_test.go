@@ -41,7 +41,7 @@ func (s *site) setMinimumAge(age time.Duration) {
 
 func (s *site) rotate(first, last int) {
 	for n := first; n <= last; n++ {
-		s.Put("rotate/"+nameOf(n), nil)
+		s.Put("rotate/"+nameOf(n), fields{"force": true})
 	}
 }
 
