@@ -33,6 +33,9 @@ not work. To invalidate a password a second time, add --force.` + operatorHelp,
 		Args: selectionArgs(&selection),
 		RunE: s.onSelection(&selection, nil, func(ctx context.Context, c *connection, t targets) ([]fleet.Result, error) {
 			question := "Remove the passwords of " + t.String() + " for good?"
+			if options.Invalidate {
+				question = "Remove the passwords of " + t.String() + " for good, and end them in Oracle too?"
+			}
 			if options.Force {
 				question = "Vault cannot see an application that keeps its own copy of a password. " + question
 			}
