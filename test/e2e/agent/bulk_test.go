@@ -273,8 +273,9 @@ func TestBulkRetireSparesPasswordsInUse(t *testing.T) {
 	f.runIdle("retire pair --invalidate --yes", 2, "pair=skipped") // its application may have a copy
 	f.Read("token/pair").Want(http.StatusOK)
 	f.runIdle("retire pair --invalidate --yes", 2, "pair=skipped") // and that read may have been a person's
-	f.runIdle("retire --all --dry-run", 1, "gl=skipped pair=planned plain=skipped")
-	f.run("retire --signer fin --yes", 1, "gl=skipped pair=done")
+	f.runIdle("retire --all --dry-run", 2, "gl=skipped pair=skipped plain=skipped")
+	f.runIdle("retire --signer fin --yes", 2, "gl=skipped pair=skipped")
+	f.run("retire pair --yes --force", 0, "pair=done")
 	f.wantAtPod(http.StatusOK, inUse)
 
 	f.run("retire --signer fin --invalidate --yes --force", 0, "gl=done pair=done")

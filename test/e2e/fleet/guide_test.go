@@ -174,7 +174,7 @@ func (c *company) finishPod(pod string, steps []step) {
 		}
 
 		s.command = strings.NewReplacer("prod", pod, "PROD", strings.ToUpper(pod)).Replace(s.command)
-		if strings.Contains(s.command, "--invalidate") { // no test can wait 35 days for the proof
+		if strings.Contains(s.command, "agent retire") { // no test can wait 35 days for the proof
 			c.wantPasswordsKept(pod, s)
 			s.command += " --force"
 		}

@@ -180,7 +180,8 @@ func (c *company) retireAll() {
 
 	steps := section(c.t, c.steps("docs/fleet.md"), "4. Retire the passwords")
 	removal, invalidation, _ := strings.Cut(steps[0].commands, "--yes\n")
-	c.followSafely(step{role: "operator", commands: removal + "--yes"})
+	c.wantRefusal(step{role: "operator", commands: removal + "--yes"}) // no test can wait 35 days for the proof
+	c.followSafely(step{role: "operator", commands: strings.ReplaceAll(removal, "--dry-run", "--dry-run --force") + "--yes --force"})
 	c.wantRefusal(step{role: "operator", commands: invalidation})
 	c.followSafely(steps[1:]...)
 	c.runPageCommands()

@@ -71,16 +71,15 @@ func TestFormerPasswordsAreDeletedAfterRetention(t *testing.T) {
 	})
 }
 
-func TestRetireWarnsUntilTokensWereReadFor35Days(t *testing.T) {
+func TestRetireIsRefusedUntilTokensWereReadFor35Days(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		m.AddSigner(nil)
 		m.Patch("integrations/gl", fields{"signer": "fin"})
-		for _, want := range []int{1, 1, 0} { // after 0, 18 and 36 days
+		for _, want := range []int{400, 400, 200} { // after 0, 18 and 36 days
 			m.Read("token/gl")
-			answer := m.Put("retire/gl", fields{"dry_run": true})
-			if answer.Data["result"] != "would_retire" || len(answer.Warnings) != want {
-				t.Errorf("result = %v, warnings = %q; want would_retire and %d warnings", answer.Data["result"], answer.Warnings, want)
+			if got, text := m.StatusOf(write, "retire/gl", fields{"dry_run": true}); got != want {
+				t.Errorf("got the status %d (%s), want %d", got, text, want)
 			}
 			m.Advance(18 * day)
 			m.Restart()

@@ -60,7 +60,7 @@ func TestRetirePair(t *testing.T) {
 		stored := m.Stored()
 		m.RefusedAs(usererror.PasswordNeeded, write, "retire/gl", fields{"invalidate": true})
 		m.Read("token/gl")
-		retire(fields{"dry_run": true}, "would_retire", false)
+		retire(fields{"dry_run": true, "force": true}, "would_retire", false)
 		retire(fields{"dry_run": true, "invalidate": true, "force": true}, "would_retire", false)
 		m.Read("creds/gl")
 		m.RefusedAs(usererror.PasswordNeeded, write, "retire/gl", fields{"invalidate": true})
