@@ -167,10 +167,10 @@ func requireChangeablePassword(s estate.Status) error {
 	case s.Standby != nil && s.PasswordLoginsMaybeEnded:
 		return fmt.Errorf("%s is a pair, and Oracle may have ended password logins: for the next step, run `%s`",
 			s.Name, estate.AgentCommandLine("status", s.Mount, s.Name))
-	case s.Standby != nil && s.RotationOff(): // with cas, a second paste cannot end the password that the copies have
+	case s.Standby != nil && s.RotationOff():
 		return fmt.Errorf("%s is a pair, which needs no interruption: make sure that no application keeps a copy of the password of %s, "+
 			"which a rotation ends, and run `%s` instead",
-			s.Name, s.Standby.Username, shell.Mount(s.Mount).Write("rotate/"+s.Name, fmt.Sprint("cas=", s.CredentialVersion)))
+			s.Name, s.Standby.Username, s.PairRotationCommand())
 	case s.Standby != nil:
 		return fmt.Errorf("%s is a pair, which needs no interruption: run `%s` instead", s.Name, estate.AgentCommandLine("rotate", s.Mount, s.Name))
 	case s.RotationPhase != account.PhaseIdle:

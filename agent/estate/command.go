@@ -1,6 +1,7 @@
 package estate
 
 import (
+	"fmt"
 	"strings"
 
 	"vault-plugin-secrets-oracle-financials/internal/shell"
@@ -14,4 +15,10 @@ func AgentCommandLine(name, mount string, args ...string) string {
 		words = append(words, shell.Quote(arg))
 	}
 	return strings.Join(words, " ")
+}
+
+// PairRotationCommand returns the vault command that rotates a pair once. If somebody pastes it again, it fails, and so cannot end the
+// password that applications have until they switch to the other account.
+func (s Status) PairRotationCommand() string {
+	return shell.Mount(s.Mount).Write("rotate/"+s.Name, fmt.Sprint("cas=", s.CredentialVersion))
 }

@@ -166,9 +166,12 @@ func (r Rotator) spares(s estate.Status) bool { return r.sparesCopies && s.Rotat
 // skipRotationOff returns the result for an integration that Rotator.spares. It has no repair command, because only the owner of the
 // applications knows which of the two commands is safe.
 func skipRotationOff(s estate.Status) Result {
+	byName := fmt.Sprintf("stop those with a copy, and rotate it by name with `%s`", estate.AgentCommandLine("rotate", s.Mount, s.Name))
+	if s.Standby != nil {
+		byName = fmt.Sprintf("make sure that none has a copy of the password of %s, and run `%s`", s.Standby.Username, s.PairRotationCommand())
+	}
 	return Resultf(Skipped, "has auto_rotate=false, so an application may keep a copy of the password, and lock the user after a rotation. "+
-		"If all applications read Vault, run `%s`. Otherwise stop those with a copy, and rotate it by name with `%s`",
-		estate.AgentCommandLine("set", s.Mount, s.Name)+" auto_rotate=true", estate.AgentCommandLine("rotate", s.Mount, s.Name))
+		"If all applications read Vault, run `%s`. Otherwise %s", estate.AgentCommandLine("set", s.Mount, s.Name)+" auto_rotate=true", byName)
 }
 
 // requestAndAwaitRotation starts or continues a rotation by writing to path. It waits up to rotationWaitTimeout for the rotation, and returns

@@ -17,6 +17,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/oneshot"
 	"vault-plugin-secrets-oracle-financials/agent/output"
 	"vault-plugin-secrets-oracle-financials/agent/vaultauth"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 const (
@@ -35,7 +36,7 @@ If the integration has one account, the old password stops working shortly befor
 new one. Applications fail until they read the password again. If it has a pair of accounts, the old
 password works until the next rotation. After a leak, use replace, which ends both passwords.
 
-With a single NAME, the command always rotates. It prints each phase, whether the password was
+With a single NAME, the command rotates a password of any age. It prints each phase, whether it
 rotated, and the status. It waits for up to 5m, or for the time in --timeout, but does not wait for
 a person to unlock the user. Exit code 0 means that the password was rotated and that the
 integration is ok. Any other code means either that the rotation failed or is unfinished, or that it
@@ -50,7 +51,8 @@ the exit codes below apply to this form.
 
 An integration with auto_rotate=false is rotated only if you give its exact name, because an
 application may keep a copy of its password. Any other selection skips it, which fails the command.
-A rotation that has already begun is finished in either case.`
+A rotation that has already begun is finished in either case. If such an integration is a pair that
+was rotated in the last 12h, rotate NAME --yes fails, because copies may still have the old password.`
 
 func rotateCommand(s *settings) *cobra.Command {
 	var selection fleet.Selection
@@ -154,14 +156,14 @@ func (c *connection) rotate(ctx context.Context, args []string) error {
 
 // confirmRotation asks whether to rotate one integration, and returns the context for the work.
 func (c *connection) confirmRotation(ctx context.Context, name oneshot.IntegrationRef) (context.Context, error) {
-	if !c.asks() {
-		return ctx, nil
-	}
-
 	asked, err := c.engine.Status(ctx, name.Mount, name.Name)
 	if err != nil {
 		return ctx, err
 	}
+	if !c.asks() {
+		return ctx, checkNotRepeated(asked, clock.Now())
+	}
+
 	ctx, err = c.confirm(ctx, rotationQuestion(asked), "rotated")
 	if err != nil || asked.Standby == nil {
 		return ctx, err
@@ -174,6 +176,17 @@ func (c *connection) confirmRotation(ctx context.Context, name oneshot.Integrati
 			"run the command again")
 	}
 	return ctx, err
+}
+
+// checkNotRepeated returns an error if a rotation that nobody is asked about looks like the repetition of a command for a pair with
+// copies. The copies may still have the password that the first rotation kept.
+func checkNotRepeated(s estate.Status, now time.Time) error {
+	recent := s.LastRotation != nil && now.Sub(*s.LastRotation) < recentRotation
+	if s.Standby == nil || !s.RotationOff() || s.RotationInProgress() || !recent {
+		return nil
+	}
+	return fmt.Errorf("nothing was rotated, because this pair has auto_rotate=false and was rotated on %s. Another rotation ends the password of "+
+		"%s: when no application has a copy of that password, run `%s`", clock.Readable(*s.LastRotation), s.Standby.Username, s.PairRotationCommand())
 }
 
 // rotationQuestion returns the question before the rotation of one integration. For a pair, it says which user's password ends.

@@ -67,3 +67,22 @@ func TestWiderSelectionFinishesRotationDespiteRotationOff(t *testing.T) {
 		s.wantField("status/api_copy", "credential_version", "2")
 	})
 }
+
+func TestRepeatedCommandKeepsThePasswordOfAPairsCopy(t *testing.T) {
+	t.Parallel()
+	onDomainSite(t, []string{"API_A", "API_B"}, func(s domainSite) {
+		s.connect("idm")
+		s.want(s.importOf("username,password,standby_username,standby_password", "API_A,PASSWORD,API_B,PASSWORD"), 0)
+		s.Pass(time.Minute)
+		s.want("rotate api_* --yes", 2, "api_a skipped", "rotate/api_a cas=1")
+
+		s.want("rotate api_a --yes", 0, "rotated;")
+		s.Pass(2 * time.Hour)
+		s.want("rotate api_a --yes", 3, "rotate/api_a cas=2")
+		if !s.Pod.HasPassword("API_A", domainPassword) {
+			s.t.Error("the copy's password has ended")
+		}
+
+		s.want("rotate api_a --before now --yes", 0, "api_a done")
+	})
+}
