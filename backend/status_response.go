@@ -45,7 +45,7 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 	if b.cache.OldPasswordsStillInvalid(entry) {
 		data["password_invalidated"] = true
 	}
-	if entry.LastInvalidation.Result == account.ResultFailed {
+	if entry.LastInvalidation.Result == account.ResultFailed && !entry.PasswordResetWaived {
 		data["invalidation_failed"] = true
 	}
 	if snapshot.Token != nil {

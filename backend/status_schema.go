@@ -68,7 +68,8 @@ func statusSchema() map[string]*framework.FieldSchema {
 		"paused_until": timeField("End of the pause of checks and rotations, whatever the state. Absent if they are not paused."),
 		"roles_change": mapField("Last change of the user's roles in the past 35 days, as a fusion directory shows it: " +
 			"time, account, added and removed."),
-		"invalidation_failed":  boolField("True if the last attempt to replace the removed password in Oracle has set no password."),
+		"invalidation_failed": boolField("True if the last attempt to replace the removed password in Oracle has set no password, until forget_former_users " +
+			"names the user."),
 		"password_invalidated": boolField("True if a login has proved that the removed passwords were replaced in Oracle, and no later change is known."),
 		"former_usernames":     formerUsernamesField(),
 		"audit_users": {

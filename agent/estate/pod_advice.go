@@ -66,7 +66,8 @@ func oracleMessageText(members []Symptom) (text string) {
 const seeStatusAdvice = " Run the status command for each integration, to see its next step."
 
 // recoverAdvice names the repair of a refreshed pod, in a message that has another command.
-const recoverAdvice = " If the pod was refreshed, use the agent's command recover instead, first with --dry-run."
+const recoverAdvice = " If the pod was refreshed, use the agent's command recover with --pod and --before now instead, " +
+	"and try it with --dry-run first."
 
 // stopApplicationsAdvice is the first step when a pod rejects several users, because applications that keep failing to log in lock their
 // users.

@@ -39,8 +39,7 @@ func instructionFor(r statusWithMount, step estate.MigrationStep, now time.Time)
 
 	switch step {
 	case stepRepair:
-		return instruct(obstacleText(r, obstacleToStep(r, r.NextMigrationStep()))+" The move to tokens can continue when that is repaired.",
-			command{}, docsSection{"docs/runbook/README.md", "Symptoms and alerts"})
+		return repairInstruction(r)
 	case estate.StepEnable:
 		return instruct("The move to tokens can continue when the integration is enabled again.", command{},
 			docsSection{"docs/runbook/logins.md", "The user is inactive, or the integration is disabled"})
@@ -75,6 +74,17 @@ func instructionFor(r statusWithMount, step estate.MigrationStep, now time.Time)
 		docsSection{"docs/runbook/README.md", "Symptoms and alerts"})
 }
 
+// repairInstruction returns what must be repaired before the move to tokens can continue.
+func repairInstruction(r statusWithMount) migrationInstruction {
+	o := obstacleToStep(r, r.NextMigrationStep())
+	if o == obstacleInvalidationFailed {
+		return instruct(obstacleText(r, o)+" Fix the directory and repeat the invalidation. Or reset the password in Fusion, and name the user in "+
+			"forget_former_users.", command{}, docsSection{"docs/runbook/repairs.md", "Invalidation"})
+	}
+	return instruct(obstacleText(r, o)+" The move to tokens can continue when that is repaired.", command{},
+		docsSection{"docs/runbook/README.md", "Symptoms and alerts"})
+}
+
 // obstacleText returns the sentences that name an obstacle.
 func obstacleText(r statusWithMount, o obstacle) string {
 	switch o {
@@ -90,13 +100,15 @@ func obstacleText(r statusWithMount, o obstacle) string {
 		return "The signer for this user gets no tokens from its identity domain."
 	case obstacleDirectoryExcludes:
 		return "The integration's directory is missing or does not allow its user, so the engine refuses to change the integration."
+	case obstacleInvalidationFailed:
+		return "The password was removed from Vault, but its invalidation failed, so it may still work in Oracle. " + passwordRightText(r)
 	case obstacleDirectoryFails:
 		return "The directory cannot set a password until its problem is repaired."
 	case obstacleDirectoryMayNotSet:
 		return "The engine does not let the directory set this password, because the directory does not serve this user or pod, or " +
 			"another entry has the same user."
 	case obstacleDirectoryLacksRight:
-		return "The directory's last attempt to set this password failed. " + passwordRightText(r)
+		return "Oracle refused the last rotation. " + passwordRightText(r)
 	case obstacleOtherUsers:
 		return "The integration has a former user or a standby account whose password the engine may be unable to reset."
 	case obstacleOwnProblem, noObstacle:
@@ -260,9 +272,6 @@ func noPasswordInstruction(r statusWithMount, now time.Time) migrationInstructio
 
 	const mayWork = done + "An old password may still work in Oracle. " + unseenCopies
 	switch o := obstacleToInvalidation(r); {
-	case o == obstacleDirectoryLacksRight:
-		return instruct(mayWork+obstacleText(r, o)+" When the cause is fixed, repeat the invalidation as the guide shows, or reset the password "+
-			"in Fusion.", command{}, tokenGuide("7. Invalidate the old password"))
 	case o != noObstacle && o != obstacleOtherUsers:
 		return instruct(mayWork+obstacleText(r, o)+" When no application sends a copy, you can reset the password in Fusion.", command{}, retirement)
 	case !r.TokenMoveProved:

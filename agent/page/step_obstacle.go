@@ -18,17 +18,18 @@ type obstacle int
 const (
 	noObstacle obstacle = iota
 
-	obstacleOwnProblem        // the problem that the integration's state names
-	obstacleStandby           // the standby account would get no working token
-	obstacleModule            // a selected module is forbidden, which fails the test of a token
-	obstacleFailedLogins      // the lockout guard lets the engine send no token
-	obstacleNoResponse        // the last check got no usable response, which the state shows only after failure_threshold checks
-	obstacleSigner            // the signer gets no tokens
-	obstacleDirectoryExcludes // the directory is missing or does not allow the user, which fails every write
+	obstacleOwnProblem         // the problem that the integration's state names
+	obstacleStandby            // the standby account would get no working token
+	obstacleModule             // a selected module is forbidden, which fails the test of a token
+	obstacleFailedLogins       // the lockout guard lets the engine send no token
+	obstacleNoResponse         // the last check got no usable response, which the state shows only after failure_threshold checks
+	obstacleSigner             // the signer gets no tokens
+	obstacleDirectoryExcludes  // the directory is missing or does not allow the user, which fails every write
+	obstacleInvalidationFailed // somebody has asked to end the removed password, and Oracle still has it
 
 	obstacleDirectoryFails      // the directory cannot reach Oracle, log in or do its work
 	obstacleDirectoryMayNotSet  // the engine does not let the directory set a password of the integration
-	obstacleDirectoryLacksRight // the last rotation or invalidation suggests that the directory may only read
+	obstacleDirectoryLacksRight // the last rotation suggests that the directory may only read
 	obstacleOtherUsers          // a former user or a standby may be one whose reset the engine cannot finish
 )
 
@@ -43,6 +44,8 @@ func obstacleToStep(r statusWithMount, step estate.MigrationStep) obstacle {
 		return obstacleOwnProblem
 	case step == estate.StepRemove:
 		return obstacleToRemoval(r)
+	case step == estate.StepDone && r.InvalidationFailed:
+		return obstacleInvalidationFailed
 	}
 	return noObstacle
 }
@@ -115,7 +118,7 @@ func obstacleToInvalidation(r statusWithMount) obstacle {
 		return obstacleDirectoryMayNotSet
 	case directory.State != account.DirectoryOK && directory.State != account.DirectoryUnchecked:
 		return obstacleDirectoryFails
-	case r.InvalidationFailed || r.RotationFailure() == account.DirectoryRefused:
+	case r.RotationFailure() == account.DirectoryRefused:
 		return obstacleDirectoryLacksRight
 	case len(r.FormerUsernames) > 0:
 		return obstacleOtherUsers

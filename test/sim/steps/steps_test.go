@@ -170,7 +170,11 @@ func statesWithoutPassword() []state {
 		{"retired without a directory", moved, estate.StepDone, nil},
 		{"retired with a directory", all(domain, moved), estate.StepDone, offers(invalidate)},
 		{"retired and invalidated", all(domain, moved, put("retire/gl", fields{"invalidate": true})), estate.StepDone, nil},
-		{"retired, but not invalidated", all(domain, readOnly, signed, proved, tryInvalidation, check), estate.StepDone, nil},
+		{"retired, but not invalidated", all(domain, readOnly, signed, proved, tryInvalidation, check), repair, nil},
+		{
+			"retired, and reset by hand", all(domain, readOnly, signed, proved, tryInvalidation, set(fields{"forget_former_users": user})),
+			estate.StepDone, offers(invalidate),
+		},
 		{"retired with a former standby", all(pair, moved), estate.StepDone, offers(tryInvalidate)},
 		{"retired with a former user", all(domain, otherUser, moved), estate.StepDone, offers(tryInvalidate)},
 		{"retired with a rejected directory", all(domain, moved, directoryRejected, wait(14*time.Hour), check), estate.StepDone, nil},
