@@ -186,7 +186,7 @@ func (w *world) obeyTTL() {
 	c := w.credential("gl")
 	for range 2 { // a pair's password survives the first rotation
 		answer, err := w.asPerson(write, "rotate/gl", nil)
-		if err != nil && strings.Contains(err.Error(), "force=true") && w.works(c) { // and the engine asks before the second
+		if err != nil && strings.Contains(err.Error(), "rotate/gl cas=") && w.works(c) { // and the engine asks before the second
 			return
 		}
 		w.must(err)
