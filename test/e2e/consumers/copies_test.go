@@ -113,7 +113,7 @@ func TestCopiesJobRotatesOnlyWhatTheCopyHas(t *testing.T) {
 	j.want("0", updates, true, 3)
 	j.want("0", updates, true, 4)
 
-	j.Write("rotate/gl", nil).Want(http.StatusOK) // a person rotates
+	j.Write("rotate/gl", e2etest.Fields{"force": true}).Want(http.StatusOK) // a person rotates
 	j.want("0", updates, true, 5)
 }
 

@@ -51,7 +51,7 @@ func TestRepeatedImportChangesOnlyFailedRows(t *testing.T) {
 	}
 	s.imports(pod, args, 1, "api_ap failed, api_gl done, ceo failed")
 	s.Read("status/api_gl").Has(e2etest.Fields{"auto_rotate": false})
-	s.Write("rotate/api_gl", nil).Want(http.StatusOK)
+	s.Write("rotate/api_gl", e2etest.Fields{"force": true}).Want(http.StatusOK)
 	s.imports(pod, args, 1, "api_ap failed, api_gl unchanged, ceo failed")
 
 	s.writeFile("users.csv", strings.Replace(sheet, "wrong", "", 1))

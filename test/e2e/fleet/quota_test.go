@@ -80,7 +80,7 @@ func TestBulkCommandsFinishUnderAQuota(t *testing.T) {
 	defaults := " --set ca_cert=@ca.pem --set server_url=" + pod.URL()
 	finish("root", "import --kv "+s.kv+"/oracle --mount "+fromKV.Path+defaults)
 	finish("operator", "import users.csv --set directory=d"+defaults)
-	finish("operator", "set --all owner=treasury")
+	finish("operator", "set --all owner=treasury auto_rotate=true")
 	forUsers(pod.Pod().Disable)
 	run("operator", "check --all", 2)
 	forUsers(pod.Pod().Enable)

@@ -78,7 +78,7 @@ func TestImportOfAChangedPair(t *testing.T) {
 	}
 
 	// The rotation makes the source's first user the standby.
-	s.Write("rotate/api_gl", nil).Want(http.StatusOK)
+	s.Write("rotate/api_gl", e2etest.Fields{"force": true}).Want(http.StatusOK)
 	changed := e2etest.ChangeInOracle(t, pod, "API_GL")
 	s.Write("reconcile/api_gl", e2etest.Fields{"action": "release", "account": "standby"})
 	s.imports(pod, args, 2, "api_gl failed")
