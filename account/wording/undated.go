@@ -35,7 +35,7 @@ func (t messageInput) expiryUnknown() diagnosis {
 	d := undated(t.Integration.Username, t.Expiry(), t.target())
 	replacement := t.withReplacePasswordRepair(diagnosis{}, "")
 	if command := cmp.Or(replacement.changePasswordCommand, replacement.action.command); command != "" {
-		d = d.warn(Paragraph(replacement.step, offerCommandText("To replace the password", unclassifiedAction(command))))
+		d = d.warn(Paragraph(replacement.missingRight, replacement.step, offerCommandText("To replace the password", unclassifiedAction(command))))
 	}
 	return d.warn(acceptUnknownExpiryNote(t.target()))
 }
