@@ -52,7 +52,8 @@ the exit codes below apply to this form.
 An integration with auto_rotate=false is rotated only if you give its exact name, because an
 application may keep a copy of its password. Any other selection skips it, which fails the command.
 A rotation that has already begun is finished in either case. If such an integration is a pair that
-was rotated in the last 12h, rotate NAME --yes fails, because copies may still have the old password.`
+was rotated in the last 12h, rotate NAME --yes fails, because copies may still have the old
+password.`
 
 func rotateCommand(s *settings) *cobra.Command {
 	var selection fleet.Selection
